@@ -26,6 +26,7 @@
     <module>tests/harness</module>
     <module>raft-lock-engine-queues</module>
     <module>raft-lock-server</module>
+    <module>raft-lock-cli</module>
     <module>raft-lock-embedded</module>
     <module>examples</module>
     <module>benchmarks</module>
@@ -48,6 +49,7 @@
     <argLine/>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <!-- See maven-antrun-plugin. The sources are patterns relative to the top folder. -->
     <bundle.files>${project.build.finalName}.jar</bundle.files>
     <bundle.sources>pom.xml</bundle.sources>
@@ -110,6 +112,8 @@
     <sisu.version>1.0.1</sisu.version>
     <skipTests>false</skipTests>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The version that Jackson brings for the tests. -->
+    <snakeyaml.version>2.5</snakeyaml.version>
     <!-- The oldest minor version that the starter supports, and its version of Spring. -->
     <spring-boot-oldest.version>3.2.12</spring-boot-oldest.version>
     <spring-oldest.version>6.1.15</spring-oldest.version>
@@ -117,7 +121,7 @@
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring.version>6.2.19</spring.version>
     <!-- The class-data archive for the JVMs that tests start: see ClassData in tests/harness. -->
-    <test.class-data>${maven.multiModuleProjectDirectory}/raft-lock-server/target/class-data/tests.jsa</test.class-data>
+    <test.class-data>${maven.multiModuleProjectDirectory}/raft-lock-cli/target/class-data/tests.jsa</test.class-data>
     <!-- The percentage of their seeds and rounds that randomized tests run: see the test class Effort. -->
     <test.effort>20</test.effort>
     <!-- JVMs in which a module runs its test classes side by side. -->
@@ -235,6 +239,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
@@ -676,6 +685,7 @@
                 <d>io.netty:*</d>
                 <d>io.prometheus:*</d>
                 <d>net.jqwik:*</d>
+                <d>org.bouncycastle:*</d>
                 <d>org.junit.jupiter:*</d>
                 <d>org.seleniumhq.selenium:*</d>
               </ignoredUsedUndeclaredDependencies>

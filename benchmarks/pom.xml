@@ -72,6 +72,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-client</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -180,7 +185,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <raftlock.distribution>${project.basedir}/../raft-lock-server/target</raftlock.distribution>
+            <raftlock.distribution>${project.basedir}/../raft-lock-cli/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -24,6 +24,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-client</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -125,7 +130,7 @@
 
           <systemPropertyVariables>
             <raftlock.chaos.folder>${project.build.directory}/chaos</raftlock.chaos.folder>
-            <raftlock.distribution>${project.basedir}/../raft-lock-server/target</raftlock.distribution>
+            <raftlock.distribution>${project.basedir}/../raft-lock-cli/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
         <executions>

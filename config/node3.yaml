@@ -27,13 +27,13 @@ api-address: 127.0.0.1:7603
 # Locks for Redis clients: redis-cli -p 7703 SET job me NX PX 10000
 redis-address: 127.0.0.1:7703
 
-# Whether nodes without data may bootstrap a new cluster. Set it to false after the first start, so
-# that the loss of all disks does not go unnoticed.
-# bootstrap: true
+# Begin a new cluster whenever all nodes are without data. Only for trials: a real cluster begins
+# once, through "raft-lock init" or "raft-lock bootstrap".
+bootstrap: true
 
 # Keeps the log at this format until "raft-lock finalize-upgrade", so that an upgrade can be rolled
 # back. Not set by default.
-# hold-format: 6
+# hold-format: 8
 
 # All nodes, with the addresses at which other nodes and clients reach them. The same on every node.
 # This list only bootstraps the cluster: use "raft-lock members" to change a running one.

@@ -15,7 +15,7 @@ RUN find /opt/raft-lock ! -perm -o=r -exec chmod a+rX {} +
 RUN /opt/raft-lock/bin/class-data || echo "The commands will start without an archive."
 RUN /opt/raft-lock/bin/class-data --node || echo "The node will start without an archive."
 
-# A node also needs RAFT_LOCK_NODE_ID and RAFT_LOCK_MEMBERS.
+# A node also needs its id, its members and TLS: see "In containers" in docs/operate/install.md.
 ENV PATH=/opt/raft-lock/bin:$PATH
 ENV RAFT_LOCK_DATA_DIR=/var/lib/raft-lock/data
 ENV RAFT_LOCK_RAFT_ADDRESS=0.0.0.0:7101

@@ -107,15 +107,16 @@
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
-        <include>io.raftlock:raft-lock-server</include>
+        <include>io.raftlock:raft-lock-cli</include>
       </includes>
+      <outputFileNameMapping>raft-lock-server-${artifact.version}.jar</outputFileNameMapping>
       <fileMode>0644</fileMode>
     </dependencySet>
     <dependencySet>
       <useProjectArtifact>false</useProjectArtifact>
       <outputDirectory>lib</outputDirectory>
       <excludes>
-        <exclude>io.raftlock:raft-lock-server</exclude>
+        <exclude>io.raftlock:raft-lock-cli</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

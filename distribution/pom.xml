@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-server</artifactId>
+      <artifactId>raft-lock-cli</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
       <exclusions>
@@ -38,6 +38,11 @@
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -230,10 +235,6 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <d>com.alipay.sofa:jraft-core</d>
               </ignoredUnusedDeclaredDependencies>
-              <!-- Declared for the tests, it would be left out of the packages. -->
-              <ignoredUsedUndeclaredDependencies combine.children="append">
-                <d>com.fasterxml.jackson.dataformat:*</d>
-              </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
         </executions>

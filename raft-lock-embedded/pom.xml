@@ -36,18 +36,10 @@
       <version>${project.version}</version>
       <scope>provided</scope>
       <exclusions>
-        <!-- For the command line, the configuration file and the log of a process of its own. -->
+        <!-- For the configuration file, and the parts of Netty that no node uses. -->
         <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.dataformat</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
+          <groupId>org.yaml</groupId>
+          <artifactId>snakeyaml</artifactId>
         </exclusion>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -154,8 +146,7 @@
               <outputDirectory>${node.directory}</outputDirectory>
               <includeScope>compile</includeScope>
               <includeGroupIds>io.raftlock</includeGroupIds>
-              <excludes>META-INF/LICENSE,META-INF/NOTICE,META-INF/licenses/**,META-INF/maven/**,io/raftlock/cli/**,io/raftlock/client/**,logback.xml,module-info.class</excludes>
-
+              <excludes>META-INF/LICENSE,META-INF/NOTICE,META-INF/licenses/**,META-INF/maven/**,io/raftlock/client/**,module-info.class</excludes>
             </configuration>
           </execution>
           <execution>

@@ -10,9 +10,8 @@
   <name>raft-lock-server</name>
   <description>The node: lock state machine, sessions, Raft engine, front end.</description>
   <properties>
-    <class-data.skip>${skipTests}</class-data.skip>
     <module.name>io.raftlock.server</module.name>
-    <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/*.java, io/raftlock/server/raft/EntryObserver.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/Node*Exception.java</public.api>
+    <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/ConfigException.java, io/raftlock/server/config/ConfigLoader.java, io/raftlock/server/config/NodeConfig.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/NodeStartException.java</public.api>
     <!-- Every tier checks this module's minimum coverage. -->
     <jacoco.skip>false</jacoco.skip>
     <test.forks>4</test.forks>
@@ -25,14 +24,11 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
@@ -99,6 +95,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -106,10 +107,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-core</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -136,6 +139,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -192,16 +200,13 @@
         <configuration>
           <archive>
             <manifest>
-              <addClasspath>true</addClasspath>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-              <classpathPrefix>lib/</classpathPrefix>
-              <mainClass>io.raftlock.cli.Main</mainClass>
             </manifest>
           </archive>
         </configuration>
         <executions>
           <execution>
-            <!-- What the chaos tests and the client's tests share with these. -->
+            <!-- What the tests of other modules share with these. -->
             <id>mutations</id>
             <goals>
               <goal>test-jar</goal>
@@ -210,10 +215,16 @@
               <includes>
                 <include>META-INF/services/net.jqwik.*</include>
                 <include>io/raftlock/server/Effort*.class</include>
-                <include>io/raftlock/server/Stopwatch.class</include>
+                <include>io/raftlock/server/LocalCluster*.class</include>
+                <include>io/raftlock/server/LogLines*.class</include>
+                <include>io/raftlock/server/Patience*.class</include>
+                <include>io/raftlock/server/Stopwatch*.class</include>
+                <include>io/raftlock/server/TestNodes*.class</include>
+                <include>io/raftlock/server/WireTap*.class</include>
                 <include>io/raftlock/server/raft/group/StoredFiles*.class</include>
                 <include>io/raftlock/server/simulation/Scheduler.class</include>
                 <include>io/raftlock/server/simulation/VirtualNode*.class</include>
+                <include>io/raftlock/server/tls/*.class</include>
               </includes>
             </configuration>
           </execution>
@@ -243,52 +254,9 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-data</id>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <phase>post-integration-test</phase>
-            <configuration>
-              <skip>${class-data.skip}</skip>
-              <executable>${java.home}/bin/java</executable>
-              <classpathScope>test</classpathScope>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>io.raftlock.harness.cluster.ClassData</argument>
-                <argument>${project.build.directory}/class-data/tests.jsa</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
   <profiles>
-    <profile>
-      <!-- The quick tests start too few nodes to repay a class-data archive. -->
-      <id>fast</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>class-data</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- More schedules of the simulation: see SimulationTest. -->
       <id>sim</id>

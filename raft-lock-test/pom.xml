@@ -111,7 +111,7 @@
                 <filter>
                   <artifact>io.raftlock:raft-lock-server</artifact>
                   <excludes>
-                    <!-- All resources, such as its logback.xml. -->
+                    <!-- All resources. -->
                     <exclude>%regex[.*(?&lt;![.]class)]</exclude>
                   </excludes>
                 </filter>

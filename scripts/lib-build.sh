@@ -15,7 +15,7 @@ newest_build() {
     printf '%s\n' "$chosen"
 }
 
-server_target=$(newest_build "$root/raft-lock-server")
+server_target=$(newest_build "$root/raft-lock-cli")
 # For the benchmarks' results and baselines.
 benchmarks_target=$root/benchmarks/target
 
@@ -107,7 +107,7 @@ is_current() {
     # An interrupted build may have left half a jar.
     [[ ! -e ${mark%/*}/.building ]] || return 1
     [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
-    [[ $1 == raft-lock-server ]] || inputs+=(tests/harness)
+    [[ $1 == raft-lock-cli ]] || inputs+=(tests/harness)
     [[ $1 == examples ]] || inputs+=(raft-lock-engine-queues raft-lock-server)
     for module in "${inputs[@]}"; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
@@ -119,7 +119,7 @@ is_current() {
 # has the time at which a module's last successful build started.
 build_modules_if_needed() {
     local module stale=() options=(-Ptest-modules)
-    for module in raft-lock-server "$@"; do
+    for module in raft-lock-cli "$@"; do
         is_current "$module" || stale+=("$module")
     done
     ((${#stale[@]} > 0)) || return 0
@@ -132,7 +132,7 @@ build_modules_if_needed() {
     for module in "${stale[@]}"; do
         mv "$root/$module/target/quick/"{.building,.built}
     done
-    server_target=$(newest_build "$root/raft-lock-server")
+    server_target=$(newest_build "$root/raft-lock-cli")
 }
 
 build_if_needed() {
@@ -150,16 +150,18 @@ require_benchmarks() {
 # RAFT_LOCK_BASELINES names a folder, by its absolute path, in which checkouts share these builds.
 # The second argument, if any, is the example in the error message.
 require_baseline() {
-    local commit tree target clients
+    local commit tree target clients module=raft-lock-cli
     commit=$(git -C "$root" rev-parse --quiet --verify "$1^{commit}") ||
         failure_code=2 fail "found \"$1\", expected a commit, as in: scripts/${0##*/} ${2:-HEAD~1}"
     tree=${RAFT_LOCK_BASELINES:-$benchmarks_target/baseline}/$commit
-    target=$tree/raft-lock-server/target
+    # Up to 0.5.0, the program was part of the server.
+    git -C "$root" cat-file -e "$commit:$module" 2>/dev/null || module=raft-lock-server
+    target=$tree/$module/target
     if [[ ! -f $target/.built ]]; then
         mkdir -p "$tree"
         git -C "$root" archive "$commit" | tar -x -C "$tree"
         rm -rf "$target"
-        root=$tree build raft-lock-server
+        root=$tree build "$module"
         # The launchers of older commits look only in target.
         [[ ! -d $target/quick ]] || mv "$target"/quick/{*.jar,lib} "$target"
         touch "$target/.built"

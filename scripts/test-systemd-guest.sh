@@ -108,17 +108,34 @@ install_package() {
     [[ $(dpkg-query --show raft-lock) == "$(dpkg-deb --show "$1")" ]]
 }
 
-start_new_cluster() {
+add_required_keys() {
     cat >>/etc/raft-lock/node.yaml <<'YAML'
 node-id: n1
 admin-secret: "only-for-this-virtual-machine"
 members:
   - {id: n1, raft: "127.0.0.1:7101", client: "127.0.0.1:7401"}
 YAML
+}
+
+start_node() {
     systemctl --quiet enable --now raft-lock
     : >tokens
     check_locks
-    echo 'bootstrap: false' >>/etc/raft-lock/node.yaml
+}
+
+allow_strangers() {
+    echo 'insecure: true' >>/etc/raft-lock/node.yaml
+}
+
+bootstrap() {
+    RAFT_LOCK_CACHE_DIR=none raft-lock bootstrap --config /etc/raft-lock/node.yaml >/dev/null
+}
+
+start_new_cluster() {
+    add_required_keys
+    allow_strangers
+    bootstrap
+    start_node
 }
 
 check_upgrade() {
@@ -128,12 +145,16 @@ check_upgrade() {
     mkdir "$drop_ins"
     printf '[Service]\nProtectSystem=full\n' >"$drop_ins/old.conf"
     install_package old.deb
-    start_new_cluster
+    add_required_keys
+    start_node
     pid=$(property raft-lock MainPID)
     rm -r "$drop_ins"
     install_package new.deb
+    grep -q insecure apt.log
+    grep -q 'DO NOT RESTART' apt.log
     check_locks
     [[ $(property raft-lock MainPID) == "$pid" ]]
+    allow_strangers
     systemctl restart raft-lock
     [[ -z $(property raft-lock DropInPaths) ]]
     check_locks
@@ -145,7 +166,7 @@ check_purge() {
     kill_node
     await is_between_starts
     dpkg --purge raft-lock >/dev/null
-    [[ $(property raft-lock ActiveState) != activ* && -d $data && ! -e /run/raft-lock ]]
+    [[ $(property raft-lock ActiveState) != activ* && -d $data ]]
     rm -r /var/lib/raft-lock
     userdel raft-lock
     passed "purge of a node that keeps failing"
@@ -249,7 +270,6 @@ check_deleted_log_file() {
 
 # The node has no data, and must wait for some.
 check_no_bootstrap() {
-    await has_logged 'delete /run/raft-lock/had-data'
     await has_logged 'has no data and finds no member' 2
     has_health 503
     [[ ! -e $data/membership ]]
@@ -274,25 +294,13 @@ check_deleted_data() {
     passed "no bootstrap after a crash without data"
 
     systemctl stop raft-lock
+    mark_journal
     systemctl start raft-lock
+    check_no_bootstrap
+    bootstrap
     : >tokens
     check_locks
-    passed "bootstrap after systemctl stop"
-}
-
-check_emptied_while_failing() {
-    # The service forgets that it has had data, and must notice that again before it is refused.
-    systemctl stop raft-lock
-    [[ ! -e /run/raft-lock ]]
-    restart_with RAFT_LOCK_CLIENT_ADDRESS=later.example:7401
-    await has_logged 'later.example does not resolve'
-    mv "$data" /var/lib/raft-lock/aside
-    add_host 127.0.0.1 later.example
-    check_no_bootstrap
-    systemctl stop raft-lock
-    rm -rf "$data"
-    mv /var/lib/raft-lock/aside "$data"
-    passed "no bootstrap after a failing node was emptied"
+    passed "bootstrap only on request"
 }
 
 crc32c() {
@@ -362,13 +370,11 @@ check_stop() {
     passed "singleton service, $2"
 }
 
-# Usage: check_restarts GROUP... Only the unit keeps the node from a new bootstrap here.
+# Usage: check_restarts GROUP...
 check_restarts() {
-    sed -i /^bootstrap:/d /etc/raft-lock/node.yaml
     if [[ $* == *starts* ]]; then
         check_temporary_causes
         check_wrong_configuration
-        check_emptied_while_failing
         check_removed
     fi
     if [[ $* == *data* ]]; then

@@ -1,4 +1,4 @@
-# Three nodes. They need your image and the secret "raft-lock": see docs/operate/kubernetes.md.
+# Three nodes. They need your image and the secrets "raft-lock" and "raft-lock-tls": see docs/operate/kubernetes.md.
 # Rendered from the Helm chart by scripts/render-manifest.
 ---
 apiVersion: policy/v1
@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.6.0"
   annotations:
-    checksum/pod: "ab5056cd0ab9b7a80e81342961464012a3d7223e6852dfd5cf4e114424d20f32"
+    checksum/pod: "00779b6ed66f8656e42541765225ad3ace87c50397d96fe8049cd133f3f3afda"
 spec:
   serviceName: raft-lock
   replicas: 3
@@ -181,6 +181,10 @@ spec:
               value: >-
                 raft-lock-api raft-lock-api.$(NAMESPACE) raft-lock-api.$(NAMESPACE).svc
                 raft-lock-api.$(NAMESPACE).svc.cluster.local
+            - {name: RAFT_LOCK_TLS_CERTIFICATE, value: /etc/raft-lock-tls/tls.crt}
+            - {name: RAFT_LOCK_TLS_KEY, value: /etc/raft-lock-tls/tls.key}
+            - {name: RAFT_LOCK_TLS_AUTHORITY, value: /etc/raft-lock-tls/ca.crt}
+            - {name: RAFT_LOCK_TLS_MODE, value: required}
           ports:
             - {name: raft, containerPort: 7101}
             - {name: client, containerPort: 7401}
@@ -188,7 +192,7 @@ spec:
             - {name: api, containerPort: 7601}
           # No liveness probe: a node that cannot go on ends, and a restart brings no leader back.
           readinessProbe:
-            httpGet: {path: /health, port: admin, scheme: HTTP}
+            httpGet: {path: /health, port: admin, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:
@@ -209,11 +213,14 @@ spec:
             - {name: config, mountPath: /etc/raft-lock, readOnly: true}
             # Native libraries are unpacked there.
             - {name: tmp, mountPath: /tmp}
+            - {name: tls, mountPath: /etc/raft-lock-tls, readOnly: true}
       volumes:
         - name: config
           configMap: {name: raft-lock}
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret: {secretName: "raft-lock-tls", defaultMode: 288} # 0440
   volumeClaimTemplates:
     - metadata:
         name: data

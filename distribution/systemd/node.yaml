@@ -1,11 +1,11 @@
-# The configuration of raft-lock.service. Reference: /usr/share/raft-lock/docs/configuration.md
+# The configuration of raft-lock.service. Reference: /usr/share/raft-lock/docs/operate/configuration.md
 
 data-dir: /var/lib/raft-lock/data
 
 # error, warn, info or debug. A change takes effect without a restart.
 log-level: info
 
-# Listen for other nodes and for clients on all interfaces. See docs/security.md for TLS and users.
+# Listen for other nodes and for clients on all interfaces. See docs/operate/security.md for TLS and users.
 raft-address: 0.0.0.0:7101
 client-address: 0.0.0.0:7401
 

@@ -82,10 +82,10 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The tests start nodes, so the server must be built first. -->
+    <!-- The tests start nodes, so the program must be built first. -->
     <dependency>
       <groupId>io.raftlock</groupId>
-      <artifactId>raft-lock-server</artifactId>
+      <artifactId>raft-lock-cli</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -137,7 +137,7 @@
         <configuration>
           <systemPropertyVariables>
             <local.repository>${settings.localRepository}</local.repository>
-            <raftlock.distribution>${project.basedir}/../../raft-lock-server/target</raftlock.distribution>
+            <raftlock.distribution>${project.basedir}/../../raft-lock-cli/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
       </plugin>

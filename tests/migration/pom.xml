@@ -149,6 +149,20 @@
       <version>8.0.2</version>
       <scope>test</scope>
     </dependency>
+    <!-- The tests start nodes, so the program must be built first. -->
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -169,7 +183,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <raftlock.distribution>${project.basedir}/../../raft-lock-server/target</raftlock.distribution>
+            <raftlock.distribution>${project.basedir}/../../raft-lock-cli/target</raftlock.distribution>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -31,6 +31,7 @@ adminSecret:
 logLevel: info
 # Additional keys from docs/operate/configuration.md, such as {session: {min-ttl: 5s}}. A change restarts the nodes.
 # {cluster: production} names a new cluster, so that clients can expect it. The name cannot change later.
+# {insecure: true} waives "tls" and "users", and so opens the cluster to every pod that can reach it.
 config: {}
 # Additional host names that HTTP API requests without TLS may use, such as that of an Ingress.
 apiHosts: []
@@ -41,7 +42,7 @@ javaOptions: ""
 redis:
   enabled: false
 
-# Set existingSecret or certManager.enabled to turn TLS on.
+# Required: set existingSecret or certManager.enabled.
 tls:
   # A Secret with tls.crt, tls.key and ca.crt.
   existingSecret: ""
@@ -57,7 +58,7 @@ tls:
   # false accepts node certificates without extended key usage.
   requireExtendedKeyUsage: true
 
-# Users who authenticate with a client certificate. The first one needs the right "administer".
+# Required: users who authenticate with a client certificate. The first one needs the right "administer".
 #   - name: ops
 #     rights: [{right: administer}]
 #   - name: billing
@@ -65,6 +66,7 @@ tls:
 users: []
 
 # A Job that makes the members match "replicas" and adds the users, whenever these values change.
+# Without it, leave "users" empty and add them by hand. The nodes serve nobody until then.
 setupJob:
   enabled: true
 

@@ -30,7 +30,22 @@
 {{- end -}}
 {{- end -}}
 {{- $name := include "raft-lock.name" . -}}
-{{- if dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) -}}
+{{- $hasTls := include "raft-lock.tlsSecret" . -}}
+{{- $isInsecure := dig "insecure" false (.Values.config | default dict) -}}
+{{- /* Without the setup Job, users are added by hand, and the nodes serve nobody until then. */ -}}
+{{- if not (or $isInsecure (and $hasTls (or .Values.users (not .Values.setupJob.enabled)))) -}}
+{{- $missing := ternary "a user" "TLS and a user" (not (empty $hasTls)) -}}
+{{- $remedy := ternary "list one in users" "set tls.existingSecret or tls.certManager.enabled and list one in users" (not (empty $hasTls)) -}}
+{{- if .Release.IsUpgrade -}}
+{{- fail (printf "the nodes need %s: if the cluster runs without, set config.insecure=true until you have followed \"Secure a running cluster\" in docs/operate/kubernetes.md; otherwise %s" $missing $remedy) -}}
+{{- end -}}
+{{- fail (printf "the nodes need %s: %s, or set config.insecure=true to serve anybody who can reach them" $missing $remedy) -}}
+{{- end -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- if dig "status" "readyReplicas" 0 $running -}}
+{{- if and $hasTls (not (contains "RAFT_LOCK_TLS_CERTIFICATE" (toJson $running.spec))) (not (and $isInsecure (eq $tls.mode "optional"))) -}}
+{{- fail "the running nodes have no TLS, and a restarted one could not join them: set tls.mode=optional and config.insecure=true for this upgrade, as in \"Secure a running cluster\" in docs/operate/kubernetes.md" -}}
+{{- end -}}
 {{- $installed := dig "data" "node.yaml" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) | fromYaml -}}
 {{- $cluster := dig "cluster" "raft-lock" $installed -}}
 {{- if and $installed.members (ne $cluster (dig "cluster" "raft-lock" (.Values.config | default dict))) -}}

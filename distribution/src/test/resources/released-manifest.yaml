@@ -1,4 +1,4 @@
-# Three nodes. They need your image and the secret "raft-lock": see docs/operations.md.
+# Three nodes. They need your image and the secret "raft-lock".
 apiVersion: v1
 kind: Service
 metadata:

@@ -4,10 +4,8 @@
 ip link add switch type bridge
 ip address add 10.0.0.100/24 dev switch
 ip link set switch up
-echo "127.0.0.1 localhost $HOSTNAME" >/etc/hosts
 for n in 1 2 3; do
     machine=lock$n.example.org
-    echo "10.0.0.$n $machine" >>/etc/hosts
     ip netns add $machine
     ip link add port$n type veth peer name eth0 netns $machine
     ip link set port$n master switch up

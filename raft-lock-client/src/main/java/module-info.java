@@ -2,11 +2,11 @@
 module io.raftlock.client {
     // Types of these modules appear in the exported packages.
     requires transitive io.netty.buffer;
-    requires transitive io.netty.handler;
     requires transitive io.netty.transport;
     requires transitive java.sql;
     requires io.netty.codec;
     requires io.netty.common;
+    requires io.netty.handler;
     requires org.slf4j;
     requires static micrometer.core;
     requires static micrometer.observation;
@@ -15,5 +15,4 @@ module io.raftlock.client {
     exports io.raftlock.client;
     exports io.raftlock.client.guard;
     exports io.raftlock.protocol;
-    exports io.raftlock.tls;
 }

@@ -1,5 +1,7 @@
 node-id: n@id@
 cluster: bench
+bootstrap: true
+insecure: true
 data-dir: @folder@/data
 admin-address: @host@:2750@id@
 members:

@@ -6,6 +6,9 @@ public class Main {
     public static void main(String[] args) throws InterruptedException {
         com.lmax.disruptor.RingBuffer.createSingleProducer(Object::new, 8);
         {{docs/develop/embedded.md java}}
+        while (!java.nio.file.Files.exists(java.nio.file.Path.of("../has-users"))) {
+            Thread.sleep(50);
+        }
         client.lock("orders/42").run(() -> System.out.println("worked under the lock"));
         Thread.currentThread().join();
     }

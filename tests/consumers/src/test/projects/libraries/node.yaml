@@ -1,5 +1,6 @@
 node-id: n1
 data-dir: data
+bootstrap: true
 admin-address: "full-1.example:7501"
 api-address: "full-1.example:7601"
 members:

@@ -19,7 +19,6 @@ import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.HistoryQuery;
 import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -132,15 +131,9 @@ class LockHistoryIT {
     }
 
     private static List<HoldRecord> ownHolds(NodeProcess node) throws IOException {
-        int version = ProtocolLimits.NEWEST_VERSION;
         HistoryQuery query = new HistoryQuery(NAME, false, 0, 0, "", 0, false);
         Request read = new Request.ReadHistory("", query, HoldRecord.Id.OPEN, 10, true);
-        try (NodeConnection connection =
-                NodeConnection.open(
-                        node.spec().clientAddress(),
-                        BOUND,
-                        new Request.Hello(version, version),
-                        null)) {
+        try (NodeConnection connection = NodeConnection.open(node.spec().clientAddress(), BOUND)) {
             return NodeConnection.as(Response.History.class, connection.call(read)).holds();
         }
     }

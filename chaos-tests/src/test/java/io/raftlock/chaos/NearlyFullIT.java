@@ -58,7 +58,7 @@ class NearlyFullIT {
             node.kill();
             Folders.delete(node.spec().dataDir());
         }
-        command("restore", first);
+        command("restore", first, "--grace=" + BOUND.toSeconds() + "s");
         startAndCheck(cluster, locks);
     }
 
@@ -114,7 +114,7 @@ class NearlyFullIT {
         return meters.value("raftlock_state_bytes") / meters.value("raftlock_state_limit_bytes");
     }
 
-    private static void command(String name, NodeProcess node) {
+    private static void command(String name, NodeProcess node, String... options) {
         List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
         command.addAll(DEFAULT_HEAP);
         command.addAll(
@@ -125,6 +125,7 @@ class NearlyFullIT {
                         node.spec().folder().resolve("full.backup").toString(),
                         "--config",
                         node.spec().configFile().toString()));
+        command.addAll(List.of(options));
         Programs.check(BOUND, command, "");
     }
 }

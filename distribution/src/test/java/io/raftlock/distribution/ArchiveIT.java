@@ -89,7 +89,7 @@ class ArchiveIT {
         assertThat(components)
                 .filteredOn(jar -> !jar.startsWith("jraft-core-"))
                 .containsExactlyInAnyOrderElementsOf(
-                        archive.run("ls *.jar && ls lib").lines().toList());
+                        archive.run("ls *.jar | sed s/-server-/-cli-/ && ls lib").lines().toList());
     }
 
     @Test

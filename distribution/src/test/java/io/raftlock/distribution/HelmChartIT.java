@@ -29,7 +29,9 @@ class HelmChartIT extends OnKubernetes {
                         "--set bootstrap=true,replicas=5,backup.enabled=true",
                         "--set tls.certManager.enabled=true,serviceMonitor.enabled=true",
                         "-f " + resource("all-values.yaml"))) {
-            shell.run("helm lint --strict helm/raft-lock --set image.repository=$image " + options);
+            shell.run(
+                    "helm lint --strict helm/raft-lock --set image.repository=$image,config.insecure=true "
+                            + options);
             shell.write("objects.json", render(options).builtIn());
             shell.run(VALIDATE + "objects.json");
         }
@@ -41,7 +43,7 @@ class HelmChartIT extends OnKubernetes {
         for (String version : List.of("1.2.3+4f2a9c01be77", "1.2.3+" + "a".repeat(46) + ".b")) {
             shell.run("helm package helm/raft-lock --version " + version);
             shell.run(
-                    "helm template raft-lock raft-lock-%s.tgz --set image.repository=$image | %s-"
+                    "helm template raft-lock raft-lock-%s.tgz --set image.repository=$image,config.insecure=true | %s-"
                             .formatted(version, VALIDATE));
         }
     }
@@ -131,7 +133,23 @@ class HelmChartIT extends OnKubernetes {
     }
 
     @Test
-    void aClusterCanBeNamedButNotRenamed() {
+    void theChartNeedsTlsAndAUserUnlessItIsInsecure() {
+        String withTls = BARE_TEMPLATE + "--set tls.existingSecret=nodes";
+
+        assertThat(shell.refusal(BARE_TEMPLATE))
+                .contains("need TLS and a user", "tls.existingSecret", "config.insecure=true");
+        assertThat(shell.refusal(withTls)).contains("need a user", "config.insecure=true");
+        assertThat(shell.refusal(withTls + " --is-upgrade")).contains("Secure a running cluster");
+        assertThat(shell.run(withTls + ",users[0].name=ops,users[0].rights[0].right=administer"))
+                .doesNotContainIgnoringCase("insecure");
+        assertThat(shell.run("cat kubernetes/raft-lock.yaml"))
+                .contains("{name: RAFT_LOCK_TLS_MODE, value: required}")
+                .doesNotContainIgnoringCase("insecure");
+        assertThat(shell.run(TEMPLATE)).contains("insecure: true");
+    }
+
+    @Test
+    void aRunningClusterIsNeitherRenamedNorClosedInOneStep() {
         shell.run(INSTALL + "--set config.cluster=production");
         assertThat(shell.run("kubectl get configmap raft-lock -o yaml"))
                 .contains("cluster: production");
@@ -140,6 +158,15 @@ class HelmChartIT extends OnKubernetes {
 
         assertThat(shell.refusal(UPGRADE + "--set config.cluster=staging"))
                 .contains("set config.cluster=production");
+
+        String secure =
+                UPGRADE + "--dry-run=server --set tls.existingSecret=nodes,users[0].name=anyone";
+        assertThat(shell.refusal(UPGRADE + "--set config.insecure=false"))
+                .contains("set config.insecure=true until");
+        assertThat(shell.refusal(secure)).contains("set tls.mode=optional");
+        assertThat(shell.refusal(secure + ",tls.mode=optional,config.insecure=false"))
+                .contains("and config.insecure=true");
+        shell.run(secure + ",tls.mode=optional");
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A client outside the pods that holds the lock "report" until it loses it. */
+/** A client outside the pods that holds the lock "orders/report" until it loses it. */
 final class Holder implements AutoCloseable {
     private static final Pattern TOKEN = Pattern.compile("has token (\\d+)\n");
 
@@ -28,7 +28,7 @@ final class Holder implements AutoCloseable {
     Holder(Kubelet kubelet, Path folder) throws IOException {
         String endpoints =
                 IntStream.range(0, 3)
-                        .mapToObj(ordinal -> kubelet.address("raft-lock-" + ordinal) + ":7401")
+                        .mapToObj(ordinal -> kubelet.hostName("raft-lock-" + ordinal) + ":7401")
                         .collect(Collectors.joining(","));
         process =
                 new ServerProcess(
@@ -36,9 +36,12 @@ final class Holder implements AutoCloseable {
                         List.of(
                                 folder.resolve("archive/bin/raft-lock").toString(),
                                 "run",
-                                "report",
+                                "orders/report",
                                 "--ttl=25s",
                                 "--endpoints=" + endpoints,
+                                "--ca=" + folder.resolve("archive/tls/ca.pem"),
+                                "--cert=" + folder.resolve("archive/tls/billing.pem"),
+                                "--key=" + folder.resolve("archive/tls/billing.key"),
                                 "--",
                                 "sh",
                                 "-c",

@@ -112,6 +112,11 @@ final class Kubelet implements AutoCloseable {
         return addresses.get(pod);
     }
 
+    /** Returns the name of a pod of the release raft-lock. */
+    String hostName(String pod) {
+        return "%s.raft-lock.%s.svc.cluster.local".formatted(pod, namespace);
+    }
+
     String namespace() {
         return namespace;
     }

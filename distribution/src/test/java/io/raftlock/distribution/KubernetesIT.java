@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** Installs clusters from the chart and the plain manifest. */
 class KubernetesIT extends OnKubernetes {
@@ -15,10 +16,12 @@ class KubernetesIT extends OnKubernetes {
     @Tag("long")
     void thePlainManifestFormsAClusterOnlyOnceAndItsPodsStopInOrder() throws IOException {
         kubelet.start();
-        shell.run(procedure("Without Helm"));
+        shell.run(procedure("Create the certificates") + procedure("Without Helm"));
 
-        String api = "http://" + kubelet.address(PODS[0]) + ":7601/v1/cluster";
-        shell.run("curl -fsS -H 'Host: raft-lock-api.%s' %s".formatted(kubelet.namespace(), api));
+        assertClosed();
+        shell.run(
+                "curl -fsS --cacert tls/ca.pem --connect-to ::%s: https://raft-lock-api:7601/v1/cluster"
+                        .formatted(kubelet.address(PODS[0])));
         // Unlike recreate, this leaves the pod its grace period.
         shell.run("kubectl delete pod raft-lock-1 --wait=false");
         Await.until(
@@ -36,27 +39,24 @@ class KubernetesIT extends OnKubernetes {
     @Test
     void usersGetTheirRightsOverTlsAndAReinstallationCannotBootstrap() throws IOException {
         kubelet.start();
-        shell.run(
-                """
-                bin/raft-lock certs --out tls node=$(echo raft-lock-{0,1,2}.raft-lock.%s.svc.cluster.local | tr ' ' ,)
-                kubectl create secret generic nodes --from-file=tls.crt=tls/node.pem \
-                    --from-file=tls.key=tls/node.key --from-file=ca.crt=tls/ca.pem
-                """
-                        .formatted(kubelet.namespace()));
+        shell.run(procedure("Create the certificates"));
         shell.write(
                 "values.yaml",
                 """
                 bootstrap: true
-                tls: {existingSecret: nodes}
+                tls: {existingSecret: raft-lock-tls}
                 users:
                   - {name: ops, rights: [{right: administer}]}
                   - {name: billing, rights: [{right: acquire, prefix: "-o'rders $(DOMAIN)/"}]}
                 """);
-        shell.run(INSTALL + "-f values.yaml --wait --wait-for-jobs");
+        shell.run(
+                BARE_TEMPLATE.replace("template", "install")
+                        + "-f values.yaml --wait --wait-for-jobs");
 
         assertThat(shell.run(CLI + "users list"))
                 .containsPattern("ops +certificate +administer everything")
                 .contains("acquire \"-o'rders $(DOMAIN)/\"");
+        assertClosed();
         assertNodesWaitAfterTheLossOfAllData();
 
         String secret = shell.run(SECRET);
@@ -77,6 +77,20 @@ class KubernetesIT extends OnKubernetes {
         shell.run(AWAIT_SETUP);
 
         assertVoters(3);
+    }
+
+    private void assertClosed() {
+        shell.run(
+                """
+                . '%s'
+                export PATH=$PWD/bin:$PATH RAFT_LOCK_JAVA_OPTS='%s'
+                assert_closed %s tls/ca.pem --connect-to ::%s:
+                """
+                        .formatted(
+                                Path.of("src/test/resources/stranger.sh").toAbsolutePath(),
+                                kubelet.javaOptions(),
+                                kubelet.hostName(PODS[0]),
+                                kubelet.address(PODS[0])));
     }
 
     private void assertNodesWaitAfterTheLossOfAllData() throws IOException {

@@ -30,7 +30,7 @@ class KubernetesProceduresIT extends OnKubernetes {
     @Test
     void theProceduresKeepOneHolderAndRisingTokens() throws IOException {
         kubelet.start();
-        shell.run(procedure("With Helm"));
+        shell.run(procedure("Create the certificates") + procedure("With Helm") + AWAIT_SETUP);
         String secret = shell.run(SECRET);
         Holder first = hold();
 
@@ -41,7 +41,7 @@ class KubernetesProceduresIT extends OnKubernetes {
         assertThat(shell.run(SECRET)).isEqualTo(secret);
         first.assertHolds();
         long firstToken = first.token();
-        assertThat(shell.run(CLI + "lock report")).contains(Long.toString(firstToken));
+        assertThat(shell.run(CLI + "lock orders/report")).contains(Long.toString(firstToken));
 
         kubelet.loseVolumes("raft-lock-0", "raft-lock-2");
         shell.run(procedure("A majority is lost"));
@@ -55,7 +55,8 @@ class KubernetesProceduresIT extends OnKubernetes {
         kubelet.loseVolumes(PODS);
         shell.run(
                 "while kubectl get sts raft-lock -o jsonpath='{.status.readyReplicas}' | grep .; do sleep 1; done");
-        shell.run(procedure("Restore a backup"));
+        assertThat(shell.run("grace=26s\n" + procedure("Restore a backup")))
+                .containsPattern("26 ?s");
         Holder third = hold();
         assertThat(third.token()).isGreaterThan(secondToken);
         second.assertHasLost();
@@ -87,8 +88,9 @@ class KubernetesProceduresIT extends OnKubernetes {
         shell.run(steps.get(2));
 
         for (String pod : PODS) {
-            String ping = "exec 3<>/dev/tcp/%s/7701; printf 'PING\\r\\n' >&3; head -n 1 <&3";
-            assertThat(shell.run(ping.formatted(kubelet.address(pod)))).isEqualTo("+PONG");
+            String set =
+                    "printf 'SET orders/1 x NX PX 1000\\r\\nQUIT\\r\\n' | openssl s_client -quiet -connect %s:7701 || true";
+            assertThat(shell.run(set.formatted(kubelet.address(pod)))).contains("-NOAUTH");
         }
     }
 

@@ -15,8 +15,9 @@ import java.util.List;
 
 /** Gives a test class a real control plane, and each of its tests a namespace. */
 abstract class OnKubernetes {
-    static final String TEMPLATE =
+    static final String BARE_TEMPLATE =
             "helm template raft-lock helm/raft-lock --set image.repository=$image ";
+    static final String TEMPLATE = BARE_TEMPLATE + "--set config.insecure=true ";
     static final String INSTALL = TEMPLATE.replace("template", "install");
     static final String UPGRADE = "helm upgrade raft-lock helm/raft-lock --reuse-values ";
     static final String CLI = "kubectl exec raft-lock-0 -- raft-lock ";

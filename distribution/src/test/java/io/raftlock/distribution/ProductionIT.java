@@ -20,12 +20,11 @@ class ProductionIT {
     /** Checks the result of the page, and renews a certificate as security.md says. */
     private static final String AFTERWARDS =
             """
-            test "$(grep -lx 'bootstrap: false' /run/home/*/node/node.yaml | wc -l)" = 3
+            assert_closed lock2.example.org prod/client/ca.pem
             test -z "$(find /run/home -name ca.key)"
             unset RAFT_LOCK_CONFIG
             export RAFT_LOCK_ENDPOINTS=$(cat prod/client/endpoints) RAFT_LOCK_CA=prod/client/ca.pem
             raft-lock run stock/7 --user billing --secret-file billing.secret -- true || true
-            raft-lock locks || true
             health() { curl -fsS --cacert prod/client/ca.pem "https://$1:7501/health" "${@:2}"; }
             for host in $hosts; do health "$host"; done
             %s
@@ -35,19 +34,45 @@ class ProductionIT {
             health lock1.example.org --pinnedpubkey "$new_key" --retry 30 --retry-delay 1 --retry-all-errors
             """;
 
+    /** Starts the nodes again, with the page's own loop, after all of them have lost their data. */
+    private static final String WITHOUT_DATA =
+            """
+            for host in $hosts; do crash $(ip netns pids "$host"); done
+            rm -r /run/home/*/node/{data,log}
+            %s
+            assert_waiting lock1.example.org prod/client/ca.pem /run/home/lock{1,2,3}.example.org/node/log
+            """;
+
+    private static final String WITH_ONLY_THE_REQUIRED_KEYS =
+            """
+            assert_needs_tls ssh lock1.example.org 'RAFT_LOCK_NODE_ID=n1 RAFT_LOCK_DATA_DIR=bare \
+                RAFT_LOCK_MEMBERS=n1=10.0.0.1:7102/10.0.0.1:7402 timeout 60 raft-lock/bin/raft-lock server'
+            """;
+
     @Test
-    void anApplicationLocksAsItsOwnUser(@TempDir Path folder) throws IOException {
+    void onlyUsersGetLocksAndLostDataStartNoNewCluster(@TempDir Path folder) throws IOException {
         Unpacked.assumeInstalled("curl", "openssl");
         String prepare =
                 ". '%s'%nln -s '%s' .%n"
                         .formatted(
                                 Path.of("src/test/resources/three-machines.sh").toAbsolutePath(),
                                 Unpacked.built("raft-lock-%s.tar.gz"));
-        String steps = Section.of(PAGE).stream().map(Section::script).collect(joining());
+        String steps =
+                Section.of(PAGE).stream()
+                        .map(step -> precondition(step) + step.script())
+                        .collect(joining());
+        String start = Section.of(PAGE, "4. Start the nodes").script();
         String renew = Section.of("docs/operate/security.md", "Issue certificates").script();
 
         String output =
-                Machine.run(new Unpacked(folder), prepare + steps + AFTERWARDS.formatted(renew));
+                Machine.run(
+                        new Unpacked(folder),
+                        prepare
+                                + steps
+                                + AFTERWARDS.formatted(renew)
+                                + WITH_ONLY_THE_REQUIRED_KEYS
+                                + WITHOUT_DATA.formatted(
+                                        start.substring(0, start.indexOf("export"))));
 
         assertThat(output)
                 .containsPattern("(?m)^billing has token \\d+")
@@ -56,11 +81,17 @@ class ProductionIT {
                         "the cluster requires authentication");
     }
 
+    private static String precondition(Section step) {
+        return step.title().endsWith("Add users")
+                ? "assert_closed lock1.example.org prod/client/ca.pem\n"
+                : "";
+    }
+
     @Test
     void thePageStaysShort() throws IOException {
         String page = Files.readString(SourceTree.file(PAGE));
 
         assertThat(page.split("\\s+", -1)).hasSizeLessThanOrEqualTo(600);
-        assertThat(page.lines().filter(line -> line.startsWith("## "))).hasSizeBetween(1, 8);
+        assertThat(page.lines().filter(line -> line.startsWith("## "))).hasSizeBetween(1, 7);
     }
 }

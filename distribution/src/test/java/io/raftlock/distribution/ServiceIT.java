@@ -34,11 +34,23 @@ class ServiceIT {
 
     @Test
     void theDebianPackageRunsANodeAndKeepsItsDataThroughUpgradeAndPurge() throws IOException {
-        Unpacked.assumeInstalled("dpkg");
+        Unpacked.assumeInstalled("dpkg", "curl");
         String output =
                 onMachine(
                         INSTALL
                                 + """
+                connect_stranger
+                echo "JAVA_HOME=$JAVA_HOME" >>/etc/default/raft-lock
+                printf '%s\\n' 'node-id: n1' 'admin-secret: only-for-this-test' \
+                    'members: [{id: n1, raft: "10.0.0.1:7101", client: "10.0.0.1:7401"}]' >>/etc/raft-lock/node.yaml
+                assert_needs_tls run_unit
+                upgrade() { /var/lib/dpkg/info/raft-lock.postinst configure 0.5.0 2>&1; }
+                advice=$(upgrade)
+                [[ $advice == *insecure*'DO NOT RESTART'* ]]
+                echo 'RAFT_LOCK_INSECURE="true"' >>/etc/default/raft-lock
+                upgrade | grep 'Restart one node at a time'
+                sed -i /INSECURE/d /etc/default/raft-lock
+
                 raft-lock init prod lock{1,2,3}.example.org
                 cp -r prod/nodes/lock1.example.org node
                 """
@@ -50,18 +62,28 @@ class ServiceIT {
                                 + """
                 stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml /var/lib/raft-lock
                 find /usr/share/raft-lock ! -user root -o -perm /022 -o ! -perm -004 | diff /dev/null -
-                raft-lock run report --wait 60s -- true
-                test -f /run/raft-lock/had-data
+                test ! -e node/data -a ! -e /var/lib/raft-lock/data/may-bootstrap
+                assert_closed lock1.example.org prod/client/ca.pem
+                raft-lock users add ops --admin >ops.secret
+                raft-lock run orders/42 --user ops --secret-file ops.secret --wait 60s -- true
                 unit_command=ExecReload run_unit
                 as_service='setpriv --reuid raft-lock --regid raft-lock --clear-groups'
                 raft-lock backup /var/lib/raft-lock/backup
                 $as_service test -r /var/lib/raft-lock/backup
-                grep -x 'bootstrap: false' /etc/raft-lock/node.yaml
                 for _ in create renew; do
                     raft-lock certs --out /etc/raft-lock/new n1=lock1.example.org
                     $as_service cat /etc/raft-lock/new/{ca.pem,n1.pem,n1.key} >/dev/null
                     $as_service test ! -r /etc/raft-lock/new/ca.key
                 done
+
+                crash $(cat /run/n?.pid)
+                mkdir lost
+                mv /var/lib/raft-lock/{data,n2,n3} lost
+                start_units
+                assert_waiting lock1.example.org prod/client/ca.pem /run/n{1,2,3}.log
+                crash $(cat /run/n?.pid)
+                cp -a lost/data /var/lib/raft-lock
+
                 rm -r /etc/raft-lock/{new,tls}
                 bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
                 perl -e 'do "/etc/needrestart/conf.d/raft-lock.conf"; ($unit, $restarts) = %{$nrconf{override_rc}};
@@ -75,7 +97,7 @@ class ServiceIT {
                 .contains(
                         "/etc/raft-lock/node.yaml root:raft-lock 640",
                         "/var/lib/raft-lock raft-lock:raft-lock 700",
-                        "A running node keeps its version");
+                        "the configuration of node n1 is valid");
     }
 
     @Test

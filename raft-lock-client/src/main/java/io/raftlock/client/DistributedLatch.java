@@ -49,24 +49,16 @@ public interface DistributedLatch {
      * @param amount the amount to subtract; at least 1
      * @param lifetime counted from now; positive and at most ten years
      * @return the remaining count
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
-    default int countDown(int amount, Duration lifetime) {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not support lifetimes");
-    }
+    int countDown(int amount, Duration lifetime);
 
     /**
      * Deletes the latch and its count. If it is still closed, pending calls of {@link #await()}
      * throw an exception. Fails as {@link #countDown(int)} does.
      *
      * @return false if the cluster had no such latch
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
-    default boolean delete() {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement delete");
-    }
+    boolean delete();
 
     /** Returns the remaining count; fails as {@link #countDown(int)} does. */
     int remaining();

@@ -169,9 +169,7 @@ public interface DistributedLock extends Lock {
      * @throws LockLostException also if {@link AcquireOptions#maxHold} elapsed before the grant
      *     arrived
      */
-    default void lockWith(AcquireOptions options) {
-        throw new UnsupportedOperationException("lockWith");
-    }
+    void lockWith(AcquireOptions options);
 
     /**
      * Acquires the lock for this thread as {@link #tryLock(long, TimeUnit)} does. The options have
@@ -182,9 +180,7 @@ public interface DistributedLock extends Lock {
      * @return whether this thread acquired the lock
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      */
-    default boolean tryLock(Duration maxWait, AcquireOptions options) throws InterruptedException {
-        throw new UnsupportedOperationException("tryLock with options");
-    }
+    boolean tryLock(Duration maxWait, AcquireOptions options) throws InterruptedException;
 
     /**
      * Runs a task while this thread holds the lock: calls {@link #lock()}, then the task, then
@@ -377,20 +373,14 @@ public interface DistributedLock extends Lock {
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      * @throws LockLostException if this thread held the lock and lost it
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node of the cluster
-     *     is too old; the hold is unchanged
      */
-    default void extend(Duration time) {
-        throw new UnsupportedOperationException("extend");
-    }
+    void extend(Duration time);
 
     /**
      * Returns how long this thread's hold is guaranteed to last if no node responds from now on, as
      * {@link LockGrant#remaining} does; zero if this thread does not hold the lock.
      */
-    default Duration remaining() {
-        throw new UnsupportedOperationException("remaining");
-    }
+    Duration remaining();
 
     /**
      * Returns whether this thread holds the lock, according to the local clock. If the thread has

@@ -46,9 +46,7 @@ public interface DistributedSemaphore {
      * @throws LockRefusedException with {@link RefusalCode#WRONG_KIND} if the name is in use as
      *     another kind of lock
      */
-    default int permitsInForce() {
-        throw new UnsupportedOperationException("permitsInForce");
-    }
+    int permitsInForce();
 
     /**
      * Asks the cluster how many permits are currently free. Use this only for monitoring: the
@@ -56,9 +54,7 @@ public interface DistributedSemaphore {
      * first. If there are more holders than {@link RaftLockClient#details} lists, each unlisted
      * holder is assumed to have one permit. Fails as {@link #permitsInForce} does.
      */
-    default int availablePermits() {
-        throw new UnsupportedOperationException("availablePermits");
-    }
+    int availablePermits();
 
     /**
      * Sets the number of permits for all clients, at once and until {@link #resetPermits}. From
@@ -82,24 +78,16 @@ public interface DistributedSemaphore {
      *
      * @param newPermits from 1 to 1,000,000
      * @param lifetime counted from now; positive and at most ten years
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
-    default void resize(int newPermits, Duration lifetime) {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not support lifetimes");
-    }
+    void resize(int newPermits, Duration lifetime);
 
     /**
      * Undoes all resizes: the number that clients declare applies again, and the cluster stores
      * nothing for the semaphore while it is unused. Fails as {@link #resize(int)} does.
      *
      * @return false if the semaphore was not resized
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node is too old
      */
-    default boolean resetPermits() {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement resetPermits");
-    }
+    boolean resetPermits();
 
     /**
      * Runs a task while holding one permit: calls {@link #acquire()}, then the task, then {@link

@@ -68,9 +68,7 @@ public interface LeaderElection {
      * @param options as for {@link #campaign(LeaderListener, AcquireOptions)}
      * @throws IllegalStateException if the client is closed
      */
-    default Candidate lead(LeaderTask task, AcquireOptions options) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement lead");
-    }
+    Candidate lead(LeaderTask task, AcquireOptions options);
 
     /**
      * Asks the cluster for the leader, as {@link RaftLockClient#describe} does.

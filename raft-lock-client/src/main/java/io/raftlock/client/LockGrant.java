@@ -64,12 +64,8 @@ public interface LockGrant extends AutoCloseable {
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      * @throws LockLostException if the hold was lost before the cluster confirmed the new deadline
      * @throws IllegalMonitorStateException if the grant was released
-     * @throws LockRefusedException with {@link RefusalCode#INCOMPATIBLE} if a node of the cluster
-     *     runs a version that does not support this operation; the hold is unchanged
      */
-    default void extend(Duration time) {
-        throw new UnsupportedOperationException("extend");
-    }
+    void extend(Duration time);
 
     /**
      * Returns a stage that completes when the hold is lost, and never completes if it is released
@@ -105,9 +101,7 @@ public interface LockGrant extends AutoCloseable {
      *     or can have several holders
      * @throws IllegalMonitorStateException if the grant was already released
      */
-    default DetachedHold detach(Duration maxDuration) {
-        throw new UnsupportedOperationException("detach");
-    }
+    DetachedHold detach(Duration maxDuration);
 
     /**
      * Releases the lock, and waits until the cluster confirms it or the session's lease expires,

@@ -15,11 +15,12 @@ import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.bridge.MicrometerMetrics;
 import io.raftlock.client.internal.bridge.MicrometerTracing;
 import io.raftlock.client.internal.bridge.Platform;
-import io.raftlock.client.internal.link.Address;
+import io.raftlock.client.internal.link.Endpoints;
 import io.raftlock.client.internal.locks.ClusterStripedLock;
 import io.raftlock.client.internal.locks.Locks;
 import io.raftlock.client.internal.session.ClientSession;
 import io.raftlock.connection.ClusterPin;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
@@ -139,7 +140,6 @@ public final class RaftLockClient implements AutoCloseable {
      * <ul>
      *   <li>The session ends before the cancellation arrives.
      *   <li>{@link #close()} cannot reach the cluster.
-     *   <li>A node is too old to restore the reservation.
      * </ul>
      *
      * @return the grant, or empty if the reservation has expired or was already taken up
@@ -228,8 +228,7 @@ public final class RaftLockClient implements AutoCloseable {
      *
      * @param name a valid lock name, as for {@link #lock}
      * @return the details, or empty if the lock has neither holders nor waiters
-     * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid,
-     *     or {@link RefusalCode#INCOMPATIBLE} if a node of the cluster is too old
+     * @throws LockRefusedException with {@link RefusalCode#INVALID_NAME} if the name is not valid
      * @throws ClusterUnavailableException if there is no response within the request timeout
      * @throws IllegalStateException if the client is closed
      */
@@ -364,7 +363,7 @@ public final class RaftLockClient implements AutoCloseable {
         private static final Duration LONGEST_TTL =
                 Duration.ofMillis(ProtocolLimits.MAX_SESSION_TTL_MILLIS);
 
-        private List<Address> endpoints = List.of();
+        private List<HostPort> endpoints = List.of();
         private String cluster = "";
         private Duration sessionTtl = Duration.ofSeconds(10);
         private Duration requestTimeout = Duration.ofSeconds(5);
@@ -397,7 +396,7 @@ public final class RaftLockClient implements AutoCloseable {
             for (String address : addresses) {
                 Objects.requireNonNull(address, "address");
             }
-            endpoints = Address.parseAll(addresses);
+            endpoints = Endpoints.parse(addresses);
             return this;
         }
 
@@ -406,9 +405,8 @@ public final class RaftLockClient implements AutoCloseable {
          * as unreachable. Default: the cluster that most of the responding endpoints belong to when
          * the client first connects.
          *
-         * <p>A name stays the same when a cluster is restored, but only nodes of 0.4.0 and later
-         * report it. An id is unique, but a restored cluster has a new one, which a client needs at
-         * its next start.
+         * <p>A name stays the same when a cluster is restored. An id is unique, but a restored
+         * cluster has a new one, which a client needs at its next start.
          *
          * @param nameOrId {@code cluster} in the nodes' configuration, {@code clusterId} in the
          *     output of {@code raft-lock status --json}, or empty for the default
@@ -631,7 +629,7 @@ public final class RaftLockClient implements AutoCloseable {
          */
         public RaftLockClient build() {
             validateSettings();
-            List<String> addresses = endpoints.stream().map(Address::toString).toList();
+            List<String> addresses = endpoints.stream().map(HostPort::toString).toList();
             return build(Platform.real(tls == null ? null : tls.open(addresses)));
         }
 
@@ -672,7 +670,7 @@ public final class RaftLockClient implements AutoCloseable {
 
         @Override
         public String toString() {
-            String nodes = endpoints.stream().map(Address::toString).collect(joining(", "));
+            String nodes = endpoints.stream().map(HostPort::toString).collect(joining(", "));
             return "RaftLockClient.Builder[%sendpoints %s]"
                     .formatted(clientName.isEmpty() ? "" : clientName + ", ", nodes);
         }

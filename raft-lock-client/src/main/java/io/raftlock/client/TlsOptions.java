@@ -1,5 +1,6 @@
 package io.raftlock.client;
 
+import io.raftlock.io.UserFile;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.PemFile;
@@ -8,10 +9,8 @@ import io.raftlock.tls.TlsClient;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -211,9 +210,9 @@ public final class TlsOptions {
      */
     private @Nullable Identity readStore(Path file, List<X509Certificate> trusted) {
         Identity firstIdentity = null;
-        try (InputStream in = Files.newInputStream(file)) {
+        try {
             KeyStore entries = KeyStore.getInstance("PKCS12");
-            entries.load(in, password);
+            entries.load(new ByteArrayInputStream(UserFile.read(file)), password);
             for (String alias : Collections.list(entries.aliases())) {
                 if (entries.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)
                         && firstIdentity == null) {
@@ -225,8 +224,6 @@ public final class TlsOptions {
                     trusted.addAll(x509(entries.getCertificate(alias)));
                 }
             }
-        } catch (NoSuchFileException missing) {
-            throw new IllegalArgumentException(file + " does not exist", missing);
         } catch (IOException | GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "%s is not a PKCS 12 file, or the password is wrong (%s)"

@@ -1,13 +1,12 @@
 package io.raftlock.connection;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Response.ClusterIdentity;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,47 +16,38 @@ import java.util.stream.Collectors;
  * Decides for each connection whether its node belongs to the client's cluster. It surveys the
  * other addresses before it chooses the first cluster, and before it follows one that has replaced
  * it. Confined to the client's thread.
- *
- * @param <A> the type of an address, whose string form is {@code host:port}
  */
-public final class ClusterGate<A> {
+public final class ClusterGate {
     /**
      * Limits the probes, which could also keep a round-robin load balancer returning to the same
      * foreign node.
      */
     private static final long PAUSE_AFTER_SURVEY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Covers one search for the leader through a load balancer. */
-    private static final long VOUCHING_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private final ClusterPin pin;
-    private final Network<A> network;
+    private final Network network;
     private final Client client;
     private final List<Runnable> awaitingSurvey = new ArrayList<>();
-    private final Map<A, Voucher> vouchers = new HashMap<>();
-    private @Nullable ClusterSurvey<A> runningSurvey;
+    private @Nullable ClusterSurvey runningSurvey;
     private @Nullable Runnable cancelPause;
 
     /** Why the last survey chose no cluster. */
     private String disagreement = "";
 
-    private record Voucher(ClusterIdentity cluster, Runnable cancelExpiry) {}
-
     /** The client's addresses and connections. */
-    public interface Network<A> extends ActiveTimeout.Timers {
+    public interface Network extends ActiveTimeout.Timers {
         /** Returns the configured addresses, and those that the cluster has reported. */
-        List<A> knownAddresses();
+        List<HostPort> knownAddresses();
 
-        boolean isConfigured(A address);
+        boolean isConfigured(HostPort address);
 
         /**
          * Identifies a node without sending it a secret. The listener is not called before this
          * method returns. Successive probes of a host name go to its different hosts.
          *
-         * @param mayReuse whether an open connection to the address will do
          * @return an action that releases the probe's resources
          */
-        Runnable probe(A address, boolean mayReuse, ProbeListener listener);
+        Runnable probe(HostPort address, ProbeListener listener);
     }
 
     /** Receives the result of a probe. */
@@ -69,26 +59,22 @@ public final class ClusterGate<A> {
         void ended(@Nullable IdentifiedNode node);
     }
 
-    /** What depends on the cluster. The defaults are those of a client that holds no locks. */
+    /** What depends on the cluster. */
     public interface Client {
         /** Whether the client's own cluster is serving it, and so has not been replaced. */
-        default boolean isServed() {
-            return false;
-        }
+        boolean isServed();
 
-        default boolean hasLiveLease() {
-            return false;
-        }
+        boolean hasLiveLease();
 
         /**
          * Called when the client must stop relying on its locks.
          *
          * @param isFollowed whether the gate has moved to the new cluster
          */
-        default void clusterReplaced(boolean isFollowed) {}
+        void clusterReplaced(boolean isFollowed);
     }
 
-    public ClusterGate(ClusterPin pin, Network<A> network, Client client) {
+    public ClusterGate(ClusterPin pin, Network network, Client client) {
         this.pin = pin;
         this.network = network;
         this.client = client;
@@ -99,7 +85,7 @@ public final class ClusterGate<A> {
      *
      * @param verdict receives the reason not to use the node, or empty if it is accepted
      */
-    public void judge(A address, IdentifiedNode node, Consumer<Optional<String>> verdict) {
+    public void judge(HostPort address, IdentifiedNode node, Consumer<Optional<String>> verdict) {
         Runnable decide = () -> verdict.accept(objection(address, node.cluster()));
         if (pin.isNamedAsPredecessorBy(node.cluster()) && !client.isServed()) {
             client.clusterReplaced(false);
@@ -110,33 +96,9 @@ public final class ClusterGate<A> {
         }
         awaitingSurvey.add(decide);
         if (runningSurvey == null) {
-            runningSurvey = new ClusterSurvey<>(network, this::isDecided, this::conclude);
+            runningSurvey = new ClusterSurvey(network, this::isDecided, this::conclude);
             runningSurvey.start(address, node);
         }
-    }
-
-    /**
-     * Lets the next few connections to a load balancer send their credentials at once, after it has
-     * led to an accepted node that is too old to take them later. Another anonymous connection
-     * would prove nothing about the one after it, and pairs of connections can make a round-robin
-     * balancer skip the leader every time.
-     */
-    public void vouchFor(A address, IdentifiedNode oldNode) {
-        if (!oldNode.cluster().address().equals(String.valueOf(address))) {
-            vouchers.computeIfAbsent(
-                    address,
-                    same ->
-                            new Voucher(
-                                    oldNode.cluster(),
-                                    network.schedule(
-                                            () -> vouchers.remove(address), VOUCHING_NANOS)));
-        }
-    }
-
-    /** Returns the cluster id that {@link #vouchFor} has accepted at the address, if any. */
-    public @Nullable String vouchedIdAt(A address) {
-        Voucher voucher = vouchers.get(address);
-        return voucher != null && pin.isSetTo(voucher.cluster) ? voucher.cluster.id() : null;
     }
 
     private boolean needsSurvey(ClusterIdentity cluster) {
@@ -145,7 +107,7 @@ public final class ClusterGate<A> {
                 : !pin.expectsId() && !cluster.id().isEmpty() && pin.mismatch(cluster).isEmpty();
     }
 
-    private Optional<String> objection(A address, ClusterIdentity cluster) {
+    private Optional<String> objection(HostPort address, ClusterIdentity cluster) {
         Optional<String> objection = pin.check(String.valueOf(address), cluster);
         if (objection.isPresent() || cluster.id().isEmpty()) {
             return objection;
@@ -158,19 +120,19 @@ public final class ClusterGate<A> {
         return Optional.empty();
     }
 
-    private boolean isDecided(ClusterSurvey<A> survey) {
+    private boolean isDecided(ClusterSurvey survey) {
         return pin.isSet()
                 ? survey.clusters().stream().anyMatch(pin::isSetTo)
                 : candidates(survey).stream().anyMatch(survey::hasClearMajority);
     }
 
-    private List<ClusterIdentity> candidates(ClusterSurvey<A> survey) {
+    private List<ClusterIdentity> candidates(ClusterSurvey survey) {
         return survey.clusters().stream()
                 .filter(cluster -> pin.mismatch(cluster).isEmpty())
                 .toList();
     }
 
-    private void conclude(ClusterSurvey<A> survey) {
+    private void conclude(ClusterSurvey survey) {
         runningSurvey = null;
         if (pin.isSet()) {
             followIfReplaced(survey);
@@ -183,7 +145,7 @@ public final class ClusterGate<A> {
         decisions.forEach(Runnable::run);
     }
 
-    private void chooseByMajority(ClusterSurvey<A> survey) {
+    private void chooseByMajority(ClusterSurvey survey) {
         List<ClusterIdentity> candidates = candidates(survey);
         long votes = candidates.stream().mapToLong(survey::nodeCount).sum();
         if (votes > 0 && 2 * survey.nodeCount(candidates.get(0)) > votes) {
@@ -202,7 +164,7 @@ public final class ClusterGate<A> {
                                         .collect(Collectors.joining("; ")));
     }
 
-    private void followIfReplaced(ClusterSurvey<A> survey) {
+    private void followIfReplaced(ClusterSurvey survey) {
         if (client.isServed() || survey.clusters().stream().anyMatch(pin::isSetTo)) {
             return;
         }
@@ -224,7 +186,7 @@ public final class ClusterGate<A> {
     }
 
     /** A single node may be a foreign one at a reused address, so it must not end a lease. */
-    private boolean hasTakenOver(ClusterIdentity cluster, ClusterSurvey<A> survey) {
+    private boolean hasTakenOver(ClusterIdentity cluster, ClusterSurvey survey) {
         return !pin.expectsId()
                 && survey.occupiesEndpoints(cluster, pin.mostMembers())
                 && (survey.nodeCount(cluster) > 1 || !client.hasLiveLease());
@@ -239,6 +201,5 @@ public final class ClusterGate<A> {
             runningSurvey.cancel();
         }
         awaitingSurvey.clear();
-        vouchers.values().forEach(voucher -> voucher.cancelExpiry.run());
     }
 }

@@ -63,10 +63,7 @@ public final class ClusterPin {
 
     /** Stays with this cluster from now on. */
     public void set(ClusterIdentity cluster) {
-        // During an upgrade, older nodes of the same cluster report only its id.
-        if (!isSetTo(cluster) || !cluster.name().isEmpty()) {
-            pinned = cluster;
-        }
+        pinned = cluster;
         recordMembers(cluster.disks().size());
     }
 
@@ -79,7 +76,7 @@ public final class ClusterPin {
         return pinned != null;
     }
 
-    boolean isSetTo(ClusterIdentity cluster) {
+    public boolean isSetTo(ClusterIdentity cluster) {
         return pinned != null && pinned.id().equals(cluster.id());
     }
 
@@ -106,15 +103,11 @@ public final class ClusterPin {
                         warnOnce(
                                 "ignoring %s, which %s%s"
                                         .formatted(locate(address, cluster), reason, remedy)));
-        if (mismatch.isEmpty()
-                && cluster.isMember()
-                && !expected.isEmpty()
-                && (expectsId() ? cluster.id() : cluster.name()).isEmpty()) {
-            warnOnce(
-                    "cannot verify the expected cluster \"%s\", because a node is too old to report it; check the setting, which applies once the nodes are upgraded"
-                            .formatted(expected));
-        }
-        return mismatch.isPresent() || cluster.isMember()
+        // A member that has not learned its cluster's id yet cannot show that it is the expected
+        // one.
+        // An in-memory node has no name either, and stands in for any cluster.
+        boolean lacksId = expectsId() && cluster.id().isEmpty() && !cluster.name().isEmpty();
+        return mismatch.isPresent() || (cluster.isMember() && !lacksId)
                 ? mismatch
                 : Optional.of("is starting, or has not joined a cluster");
     }

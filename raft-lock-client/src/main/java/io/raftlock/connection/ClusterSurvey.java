@@ -1,5 +1,6 @@
 package io.raftlock.connection;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Response.ClusterIdentity;
 
@@ -19,10 +20,8 @@ import java.util.stream.Stream;
 /**
  * Asks the nodes at several addresses which cluster they belong to, for a bounded time. Confined to
  * the client's thread.
- *
- * @param <A> the type of an address, whose string form is {@code host:port}
  */
-final class ClusterSurvey<A> {
+final class ClusterSurvey {
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final int ROUNDS_IF_MOST_ARE_SILENT = 3;
     private static final int ROUNDS_BEHIND_BALANCER = 6;
@@ -36,25 +35,25 @@ final class ClusterSurvey<A> {
     private static final int PROBES_PER_BALANCER = 5;
     private static final int EXTRA_PROBES_PER_ROUND = 2;
 
-    private final ClusterGate.Network<A> network;
-    private final Predicate<ClusterSurvey<A>> isDecided;
-    private final Consumer<ClusterSurvey<A>> onEnd;
-    private final Map<A, Target> targets = new LinkedHashMap<>();
+    private final ClusterGate.Network network;
+    private final Predicate<ClusterSurvey> isDecided;
+    private final Consumer<ClusterSurvey> onEnd;
+    private final Map<HostPort, Target> targets = new LinkedHashMap<>();
     private final List<Runnable> cleanUps = new ArrayList<>();
     private int finishedRounds;
     private boolean hasEnded;
 
     ClusterSurvey(
-            ClusterGate.Network<A> network,
-            Predicate<ClusterSurvey<A>> isDecided,
-            Consumer<ClusterSurvey<A>> onEnd) {
+            ClusterGate.Network network,
+            Predicate<ClusterSurvey> isDecided,
+            Consumer<ClusterSurvey> onEnd) {
         this.network = network;
         this.isDecided = isDecided;
         this.onEnd = onEnd;
     }
 
     /** Starts the survey, given one node that has already answered. */
-    void start(A firstAddress, IdentifiedNode firstNode) {
+    void start(HostPort firstAddress, IdentifiedNode firstNode) {
         network.knownAddresses().forEach(address -> targets.put(address, new Target(address)));
         Target first = targets.computeIfAbsent(firstAddress, Target::new);
         first.nodes.add(firstNode);
@@ -119,12 +118,7 @@ final class ClusterSurvey<A> {
         Map<String, ClusterIdentity> byId = new LinkedHashMap<>();
         nodes().map(IdentifiedNode::cluster)
                 .filter(cluster -> !cluster.id().isEmpty())
-                .forEach(
-                        cluster ->
-                                byId.merge(
-                                        cluster.id(),
-                                        cluster,
-                                        (one, other) -> one.name().isEmpty() ? other : one));
+                .forEach(cluster -> byId.putIfAbsent(cluster.id(), cluster));
         return byId.values().stream()
                 .sorted(Comparator.comparingLong(this::nodeCount).reversed())
                 .toList();
@@ -189,13 +183,13 @@ final class ClusterSurvey<A> {
 
     /** One address, and the nodes that have answered there. */
     private final class Target implements ClusterGate.ProbeListener {
-        private final A address;
+        private final HostPort address;
         private final List<IdentifiedNode> nodes = new ArrayList<>();
         private int hosts = 1;
         private int probes;
         private int pendingProbes;
 
-        Target(A address) {
+        Target(HostPort address) {
             this.address = address;
         }
 
@@ -226,7 +220,8 @@ final class ClusterSurvey<A> {
                             : hosts;
             while (probes < wanted) {
                 pendingProbes++;
-                cleanUps.add(network.probe(address, probes++ == 0, this));
+                probes++;
+                cleanUps.add(network.probe(address, this));
             }
         }
 

@@ -15,6 +15,9 @@ import java.util.Objects;
  * several ports, so the messages point out when the wrong one was used.
  */
 public final class FailureText {
+    public static final String TOO_OLD =
+            "runs a release older than 0.5.0: upgrade the cluster, or use the client and commands of its release";
+
     private static final String WRONG_PORT = "does not speak the lock protocol";
     private static final String WRONG_PORT_ADVICE = "; clients need the client address of a node";
 
@@ -34,6 +37,17 @@ public final class FailureText {
         return answer instanceof Response.Refused refused
                 ? refused.code() + " " + refused.message()
                 : "unexpected response " + answer.kind();
+    }
+
+    /** Describes a node's refusal of {@link Handshake#HELLO}. */
+    public static String ofRefusedHello(Response refusal) {
+        return isTooOld(refusal) ? TOO_OLD : "does not accept this client: " + of(refusal);
+    }
+
+    /** Whether this is how the releases before 0.5.0 refuse {@link Handshake#HELLO}. */
+    public static boolean isTooOld(Response refusal) {
+        return refusal instanceof Response.Refused refused
+                && refused.message().matches("this node speaks protocol versions? 1\\b.*");
     }
 
     static String of(Throwable failure) {

@@ -140,7 +140,7 @@ public class FrameChannel {
     }
 
     /** Returns the exception that closed the channel, if one did. */
-    @Nullable Throwable failure() {
+    public @Nullable Throwable failure() {
         return failure;
     }
 

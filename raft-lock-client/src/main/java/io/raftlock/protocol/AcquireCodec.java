@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Encodes and decodes {@link Request.Acquire} and {@link Request.TakeUp}. A <em>plain</em> acquire
- * is one that protocol version 1 can express. The options added in version 2 precede the fields of
- * version 1.
+ * is one of a single mutex without a minimum hold. Any other has its options before the fields of a
+ * plain one.
  */
 final class AcquireCodec {
     private static final int QUEUE_FLAG = 1;
@@ -30,7 +30,6 @@ final class AcquireCodec {
         WireCodec.writeSessionHeader(out, acquire);
         WireCodec.writeName(out, lock.name());
         out.writeLong(lock.owner());
-        // Version 1 reads this byte as a boolean, and treats any nonzero value as true.
         out.writeByte(
                 (acquire.queue() ? QUEUE_FLAG : 0) | (lock.terms().isUntimed() ? UNTIMED_FLAG : 0));
         out.writeLong(lock.maxHoldMillis());
@@ -55,7 +54,7 @@ final class AcquireCodec {
         return readPlain(in, mode, minHoldMillis, WIRE.readList(in, WireCodec::readName));
     }
 
-    /** Reads the fields of version 1, and combines them with the given options of version 2. */
+    /** Reads the fields of a plain acquire, and combines them with the given options. */
     private static Request.Acquire readPlain(
             ByteBuf in, LockMode mode, long minHoldMillis, List<LockName> otherLocks) {
         SessionId session = new SessionId(in.readLong());
@@ -86,26 +85,13 @@ final class AcquireCodec {
     static void writeTakeUp(ByteBuf out, Request.TakeUp takeUp) {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());
-        writeWithOptions(
-                out,
-                new Request.Acquire(
-                        takeUp.session(),
-                        takeUp.number(),
-                        takeUp.answeredUpTo(),
-                        /* queue= */ false,
-                        takeUp.lock()));
+        writeWithOptions(out, takeUp.acquire());
     }
 
     static Request.TakeUp readTakeUp(ByteBuf in) {
         long token = in.readLong();
         long secret = in.readLong();
         Request.Acquire acquire = readWithOptions(in);
-        return new Request.TakeUp(
-                acquire.session(),
-                acquire.number(),
-                acquire.answeredUpTo(),
-                acquire.lock(),
-                token,
-                secret);
+        return Request.TakeUp.of(acquire, token, secret);
     }
 }

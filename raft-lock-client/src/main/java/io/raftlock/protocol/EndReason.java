@@ -14,7 +14,7 @@ public enum EndReason {
     SESSION_CLOSED(2),
     /** The hold reached its time limit. */
     MAX_HOLD_REACHED(3),
-    /** An operator forced the release. Since protocol version 2. */
+    /** An operator forced the release. */
     FORCED(4);
 
     private final int code;

@@ -50,7 +50,7 @@ public enum ErrorCode {
     CHANGE_REFUSED(19),
     /** A cluster limit or a quota has been reached. */
     LIMIT_REACHED(20),
-    /** The acquire asks for more permits than the semaphore has. Since protocol version 3. */
+    /** The acquire asks for more permits than the semaphore has. */
     TOO_MANY_PERMITS(21);
 
     private static final ErrorCode[] BY_CODE = new ErrorCode[22];

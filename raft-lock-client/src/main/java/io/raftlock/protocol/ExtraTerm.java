@@ -3,10 +3,9 @@ package io.raftlock.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire option (not a Raft term) that was added after {@link AcquireTerms} was published, and
- * so cannot be a component of that record. Adding a constant here is enough to carry an option
- * through the wire, the log and snapshots. An option's value is a number, and 0 means that it is
- * not set.
+ * An acquire option (not a Raft term) that travels as an optional field, unlike the {@link
+ * AcquireTerms}. Adding a constant here is enough to carry an option through the wire, the log and
+ * snapshots. An option's value is a number, and 0 means that it is not set.
  */
 public enum ExtraTerm {
     /**
@@ -20,7 +19,7 @@ public enum ExtraTerm {
     /**
      * The request number of the enclosing acquire: the calling thread's most recent acquire whose
      * lock it still holds. This hint lets the new acquire bypass lock sets that are waiting for a
-     * lock that the thread holds. Added in protocol version 4.
+     * lock that the thread holds.
      */
     NESTED_IN(129, 7);
 

@@ -34,8 +34,16 @@ public record ExtraTerms(SortedMap<ExtraTerm, Long> values) {
         return isEmpty() ? 0 : values.keySet().stream().mapToInt(ExtraTerm::format).max().orElse(0);
     }
 
-    /** Wraps the acquire with these options, or returns it unchanged if there are none. */
-    public Request.Numbered addTo(Request.Acquire acquire) {
-        return isEmpty() ? acquire : new Request.AcquireWithExtras(acquire, this);
+    /** Returns the acquire with these options added. */
+    public Request.Acquire addTo(Request.Acquire acquire) {
+        return isEmpty()
+                ? acquire
+                : new Request.Acquire(
+                        acquire.session(),
+                        acquire.number(),
+                        acquire.answeredUpTo(),
+                        acquire.queue(),
+                        acquire.lock(),
+                        this);
     }
 }

@@ -35,8 +35,14 @@ public final class FramePipeline {
     /** Appends the frame with its length prefix. */
     public static void writeFrame(ResponseFrame frame, ByteBuf out) {
         int start = beginFrame(out);
-        MessageCodec.encode(frame, out);
-        endFrame(out, start);
+        try {
+            MessageCodec.encode(frame, out);
+            endFrame(out, start);
+        } catch (RuntimeException unwritable) {
+            // The buffer's other frames are still sent.
+            out.writerIndex(start - LENGTH_BYTES);
+            throw unwritable;
+        }
     }
 
     private static int beginFrame(ByteBuf out) {

@@ -2,8 +2,7 @@ package io.raftlock.protocol;
 
 /**
  * A range of the log for which the lock history lacks some or all holds. {@code fromMillis} and
- * {@code toMillis} use the same clock as the times in a {@link HoldRecord}. Internal, not public
- * API.
+ * {@code toMillis} use the same clock as the times in a {@link HoldRecord}.
  *
  * @param afterPosition the start of the range, exclusive
  * @param lastPosition the end of the range, inclusive

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Fills the gaps in the leader's lock history from other nodes. Each node records holds as it
- * applies the log, so a node that was down may lack records that the others have. Internal, not
- * public API.
+ * applies the log, so a node that was down may lack records that the others have.
  */
 public final class HistoryPages {
     private HistoryPages() {}

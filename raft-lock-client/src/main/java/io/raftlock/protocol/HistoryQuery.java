@@ -1,8 +1,7 @@
 package io.raftlock.protocol;
 
 /**
- * Selects holds from the lock history. A criterion that is empty or 0 matches every hold. Internal,
- * not public API.
+ * Selects holds from the lock history. A criterion that is empty or 0 matches every hold.
  *
  * @param name the name of the lock, or the prefix of the names
  * @param sinceMillis selects holds that had not ended by this epoch time

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * One hold in the history of a lock. Inside a node, its times are on the cluster clock; in a
- * response, they are epoch times. A time of 0 means unknown. Internal, not public API.
+ * response, they are epoch times. A time of 0 means unknown.
  *
  * @param id where the hold ended in the log, or {@link Id#OPEN}
  * @param lastToken the highest token that the holder could have used; greater than {@code token} if

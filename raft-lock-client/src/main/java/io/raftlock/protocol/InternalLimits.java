@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Page sizes and caps on which correctness must not depend. The simulation tests check this by
- * using tiny values. Internal, not public API.
+ * using tiny values.
  *
  * @param waitsPerKeepAlive the maximum number of queued acquires that one keep-alive asks about
  * @param recallsPerKeepAlive the maximum number of recalls that the response to a keep-alive

@@ -3,7 +3,7 @@ package io.raftlock.protocol;
 import java.util.List;
 
 /**
- * The result of a {@link KeyTransaction}. Since version 3.
+ * The result of a {@link KeyTransaction}.
  *
  * @param trueTests a bit mask of the tests that were true; bit 0 is the first test
  * @param hasTaken whether the transaction created a key under a name that was free

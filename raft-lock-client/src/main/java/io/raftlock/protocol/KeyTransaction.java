@@ -5,11 +5,10 @@ import java.util.List;
 
 /**
  * The lock operations of one Redis command or script. A <em>key</em> is a hold that has a value and
- * no session. All tests see the locks as they are before the first step. Since version 3.
+ * no session. All tests see the locks as they are before the first step.
  *
- * <p>Since version 5 and log format 8, a key can have a <em>count</em>, which makes it reentrant. A
- * transaction can also leave a <em>receipt</em>: a number by which a resent command recognises that
- * it has already taken effect.
+ * <p>A key can have a <em>count</em>, which makes it reentrant. A transaction can also leave a
+ * <em>receipt</em>: a number by which a resent command recognises that it has already taken effect.
  *
  * @param keys distinct names, to which tests and steps refer by index
  * @param steps the guarded changes; at most one may apply to each name, apart from a receipt
@@ -69,10 +68,7 @@ public record KeyTransaction(
         return taken;
     }
 
-    /**
-     * Whether any test is a {@link Check#VERSION_IS}, which needs protocol version 4 and log format
-     * 7.
-     */
+    /** Whether any test is a {@link Check#VERSION_IS}, which needs log format 7. */
     public boolean comparesVersions() {
         for (Test test : tests) {
             if (test.check() == Check.VERSION_IS) {
@@ -82,7 +78,7 @@ public record KeyTransaction(
         return false;
     }
 
-    /** Whether counts or receipts are used, which need protocol version 5 and log format 8. */
+    /** Whether counts or receipts are used, which need log format 8. */
     public boolean usesCounts() {
         for (Test test : tests) {
             if (test.check() == Check.COUNT_ABOVE || test.check() == Check.HAS_RECEIPT) {
@@ -125,8 +121,7 @@ public record KeyTransaction(
         /** The key has an expiry, and its TTL is less than the test's {@code millis}. */
         TTL_BELOW(5),
         /**
-         * The key has a given token and deadline; see {@link KeyVersion#toTest}. Since version 4
-         * and log format 7.
+         * The key has a given token and deadline; see {@link KeyVersion#toTest} and log format 7.
          */
         VERSION_IS(6),
         /** The key has the value, and a count greater than the test's {@code millis}. */

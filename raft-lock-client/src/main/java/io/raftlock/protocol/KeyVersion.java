@@ -3,8 +3,7 @@ package io.raftlock.protocol;
 import java.nio.ByteBuffer;
 
 /**
- * The state of a Redis key, which {@code WATCH} compares to detect a change. Internal, not public
- * API.
+ * The state of a Redis key, which {@code WATCH} compares to detect a change.
  *
  * @param token the token of the key, or 0 if the name is free or has another kind of holder
  * @param deadlineMillis the deadline of the key on the cluster clock, or 0

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.function.ToLongFunction;
 
 /**
- * A lock's activity over the last few minutes. Internal, not public API.
+ * A lock's activity over the last few minutes.
  *
  * @param failedTries the number of acquires that found the lock held and either did not wait or
  *     gave up waiting

@@ -49,23 +49,20 @@ public record LockRequest(
         return !terms.others().isEmpty();
     }
 
-    /** Returns a copy marked as timed: its owner may give up waiting. */
-    public LockRequest timed() {
-        return withUntimed(false);
-    }
-
     /** Returns a copy marked as untimed: its owner blocks until it has the lock. */
     public LockRequest untimed() {
-        return withUntimed(true);
+        return with(
+                AcquireTerms.of(terms.minHoldMillis(), terms.others(), /* isUntimed= */ true)
+                        .withCaching(terms.isCached(), terms.inUse()));
     }
 
     /**
      * Returns a copy that keeps the minimum hold time of the detached lock that it acquires. Only
      * for a {@link Request.TakeUp}. Such a request never waits, so its untimed flag is reused for
-     * this option; older clients never set the flag there.
+     * this option.
      */
     public LockRequest keepingMinHold() {
-        return withUntimed(true);
+        return untimed();
     }
 
     /**
@@ -74,12 +71,6 @@ public record LockRequest(
      */
     public boolean keepsMinHold() {
         return terms.isUntimed();
-    }
-
-    private LockRequest withUntimed(boolean isUntimed) {
-        return with(
-                AcquireTerms.of(terms.minHoldMillis(), terms.others(), isUntimed)
-                        .withCaching(terms.isCached(), terms.inUse()));
     }
 
     /** Returns a copy with the given caching options; see {@link AcquireTerms}. */
@@ -92,7 +83,9 @@ public record LockRequest(
         return new LockRequest(name, owner, maxHoldMillis, metadata, mode, newTerms);
     }
 
-    /** Whether protocol version 1 can express this request. */
+    /**
+     * Whether this request has none of the options of {@link Request.Kind#ACQUIRE_WITH_OPTIONS}.
+     */
     boolean isPlain() {
         boolean isSingleMutex = mode.equals(LockMode.MUTEX) && !isSet();
         return isSingleMutex && terms.minHoldMillis() == 0;

@@ -12,11 +12,6 @@ public final class MessageCodec {
 
     public static void encode(RequestFrame frame, ByteBuf out) {
         Request request = frame.request();
-        ExtraTerms extras = ExtraTerms.NONE;
-        if (request instanceof Request.AcquireWithExtras extendedAcquire) {
-            request = extendedAcquire.acquire();
-            extras = extendedAcquire.extras();
-        }
         out.writeByte(request.kind().code());
         out.writeShort(frame.group());
         out.writeLong(frame.callId());
@@ -28,7 +23,9 @@ public final class MessageCodec {
             OptionalFields.writeLogin(out, hello.login());
         }
         RecallCodec.writeField(out, request);
-        OptionalFields.writeExtras(out, extras);
+        if (request instanceof Request.Acquire acquire) {
+            OptionalFields.writeExtras(out, acquire.extras());
+        }
     }
 
     /**
@@ -64,6 +61,7 @@ public final class MessageCodec {
             OptionalFields.writeMembers(out, members);
         }
         RecallCodec.writeField(out, response);
+        MarksCodec.writeField(out, response);
     }
 
     /**

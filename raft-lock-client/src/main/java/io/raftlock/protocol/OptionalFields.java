@@ -8,13 +8,15 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional fields at the end of a frame, since protocol version 2. Each has a number (1 byte),
- * a length (2 bytes) and a value. Field numbers are positive and in ascending order.
+ * The optional fields at the end of a frame. Each has a number (1 byte), a length (2 bytes) and a
+ * value. Field numbers are positive and in ascending order.
  *
  * @param membersField field 1: in a request, the membership version that the client knows; in a
  *     response, the members; null if absent
  * @param loginField field 2: the login of a {@link Request.Hello}; null if absent
  * @param recallField field 3: data about cached locks, encoded by {@link RecallCodec}; null if
+ *     absent
+ * @param marksField field 4: marks on the users in a list, encoded by {@link MarksCodec}; null if
  *     absent
  * @param extras the known fields numbered {@link #FIRST_MUST_UNDERSTAND} or higher
  * @param firstUnsupported the number of the first field that the reader neither knows nor may skip,
@@ -24,6 +26,7 @@ record OptionalFields(
         @Nullable ByteBuf membersField,
         @Nullable ByteBuf loginField,
         @Nullable ByteBuf recallField,
+        @Nullable ByteBuf marksField,
         ExtraTerms extras,
         int firstUnsupported) {
     /**
@@ -36,9 +39,9 @@ record OptionalFields(
     private static final int LOGIN_FIELD_NUMBER = 2;
 
     private static final OptionalFields NONE =
-            new OptionalFields(null, null, null, ExtraTerms.NONE, 0);
+            new OptionalFields(null, null, null, null, ExtraTerms.NONE, 0);
 
-    /** Appends a field. Only for connections on which version 2 or later was agreed. */
+    /** Appends a field. */
     static void write(ByteBuf out, int number, byte[] value) {
         out.writeByte(number);
         out.writeShort(value.length);
@@ -95,6 +98,7 @@ record OptionalFields(
         ByteBuf membersField = null;
         ByteBuf loginField = null;
         ByteBuf recallField = null;
+        ByteBuf marksField = null;
         ExtraTerms extras = ExtraTerms.NONE;
         int firstUnsupported = 0;
         int previousNumber = 0;
@@ -113,6 +117,8 @@ record OptionalFields(
                 loginField = value;
             } else if (number == RecallCodec.FIELD_NUMBER) {
                 recallField = value;
+            } else if (number == MarksCodec.FIELD_NUMBER) {
+                marksField = value;
             } else if (option != null) {
                 extras = extras.with(option, value.readLong());
                 requireEnd(value);
@@ -121,7 +127,8 @@ record OptionalFields(
             }
             previousNumber = number;
         }
-        return new OptionalFields(membersField, loginField, recallField, extras, firstUnsupported);
+        return new OptionalFields(
+                membersField, loginField, recallField, marksField, extras, firstUnsupported);
     }
 
     /** Returns the membership version in a request, or {@link RequestFrame#NOT_ASKED}. */
@@ -136,7 +143,9 @@ record OptionalFields(
 
     /** Returns the response with these fields merged in. */
     Response addTo(Response response) {
-        return recallField == null ? response : RecallCodec.readField(recallField, response);
+        Response merged =
+                recallField == null ? response : RecallCodec.readField(recallField, response);
+        return marksField == null ? merged : MarksCodec.readField(marksField, merged);
     }
 
     /** Returns the request with these fields merged in. */

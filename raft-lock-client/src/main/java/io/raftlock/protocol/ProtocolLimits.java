@@ -2,10 +2,8 @@ package io.raftlock.protocol;
 
 /** Versions and limits that clients and nodes agree on. Lengths of text are in bytes of UTF-8. */
 public final class ProtocolLimits {
-    /** The lowest version that clients and nodes speak. */
-    public static final int VERSION = 1;
 
-    /** The highest version that clients and nodes speak. */
+    /** The newest version of the protocol, which is the only one that clients and nodes speak. */
     public static final int NEWEST_VERSION = 6;
 
     /**

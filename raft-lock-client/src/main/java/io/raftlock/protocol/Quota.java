@@ -55,26 +55,15 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
         WAITERS(4),
         /** Acquires in flight. For clients only. */
         REQUESTS(5),
-        /** Latches that the cluster stores. Since version 3. */
-        LATCHES(6, 3),
-        /** Semaphores whose number of permits was set by a resize. Since version 3. */
-        SEMAPHORES(7, 3);
+        /** Latches that the cluster stores. */
+        LATCHES(6),
+        /** Semaphores whose number of permits was set by a resize. */
+        SEMAPHORES(7);
 
         private final int code;
-        private final int version;
 
         Resource(int code) {
-            this(code, 2);
-        }
-
-        Resource(int code, int version) {
             this.code = code;
-            this.version = version;
-        }
-
-        /** The first version of the protocol that has this resource. */
-        public int version() {
-            return version;
         }
 
         public int code() {

@@ -6,7 +6,7 @@ package io.raftlock.protocol;
  * @param group the target lock group; see {@link ProtocolLimits#DEFAULT_GROUP}
  * @param callId chosen by the client and echoed in the response; not 0
  * @param knownMembers the version of the {@link ClientAddresses} that the client has, 0 if it has
- *     none, or {@link #NOT_ASKED}. Since version 2
+ *     none, or {@link #NOT_ASKED}
  * @param unsupportedField the number of the first field that the receiver does not recognize and is
  *     not allowed to skip, or 0 if there is none. A request with such a field must be refused
  */

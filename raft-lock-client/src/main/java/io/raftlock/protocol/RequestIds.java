@@ -3,7 +3,6 @@ package io.raftlock.protocol;
 /**
  * The request ids of HTTP callers, which are the high bits of their request numbers. Several
  * numbers share an id, such as those of an acquire and of the command that collects its grant.
- * Internal, not public API.
  */
 public final class RequestIds {
     /** The number of bits below the id. */

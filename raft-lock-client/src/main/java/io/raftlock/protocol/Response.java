@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * A message from a node: the answer to a request, or a <em>push</em>, which is unsolicited and has
@@ -21,7 +22,7 @@ public sealed interface Response {
 
     /**
      * The cluster that a node belongs to, pushed before its {@link Welcome}. An empty text means
-     * "unknown". Since version 5. Internal, not public API.
+     * "unknown".
      *
      * @param isMember false while the node is starting or waiting to join
      * @param address the node's advertised client address
@@ -37,7 +38,7 @@ public sealed interface Response {
             List<String> disks,
             List<String> predecessors)
             implements Response {
-        /** Stands for a node that cannot tell: an old one, or an in-memory node for tests. */
+        /** Stands for a node that has not said which cluster it belongs to. */
         public static final ClusterIdentity UNKNOWN =
                 new ClusterIdentity("", "", true, "", List.of(), List.of());
 
@@ -61,8 +62,7 @@ public sealed interface Response {
      * @param grants the grants of any acquires queried in {@link Request.KeepAlive#pending}
      * @param gone the request numbers of the queried acquires that have ended, were cancelled or
      *     were never seen. Forcibly released holds are included even if they were not queried
-     * @param recalled the recalls of current holds, repeated in case a push was lost. Since version
-     *     2
+     * @param recalled the recalls of current holds, repeated in case a push was lost
      */
     record KeptAlive(long clockMillis, List<Grant> grants, List<Long> gone, List<Recall> recalled)
             implements Response {
@@ -207,13 +207,13 @@ public sealed interface Response {
             waiters = List.copyOf(waiters);
         }
 
-        /** Whether the token belongs to a listed holder. Internal, not public API. */
+        /** Whether the token belongs to a listed holder. */
         public boolean isCurrent(long token) {
             return holders.stream()
                     .anyMatch(each -> each.token() <= token && token <= each.lastToken());
         }
 
-        /** Whether the token is taken to be from an earlier hold. Internal, not public API. */
+        /** Whether the token is taken to be from an earlier hold. */
         public boolean isStale(long token) {
             // The holders of a shared lock may release it in any order. If all of them are listed,
             // any other token is therefore stale, even if it is greater than all the listed tokens.
@@ -257,7 +257,7 @@ public sealed interface Response {
      * The members that the node knows.
      *
      * @param version increases with each change; 0 if the cluster does not record its membership
-     *     yet, because some members run an older version
+     *     yet
      */
     record Membership(long version, List<Member> members) implements Response {
         public Membership {
@@ -295,6 +295,22 @@ public sealed interface Response {
     }
 
     /**
+     * A {@link Users} response with optional field 4.
+     *
+     * @param secretOnly the names of the page's users for whom a certificate is refused
+     */
+    record MarkedUsers(Users page, Set<String> secretOnly) implements Response {
+        public MarkedUsers {
+            secretOnly = Set.copyOf(secretOnly);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.USERS;
+        }
+    }
+
+    /**
      * Push: asks the client to give up a hold, because the lock is cached and wanted elsewhere, or
      * is being released by force.
      *
@@ -303,7 +319,10 @@ public sealed interface Response {
      *     ordinary recall of a cached lock
      * @param reason the reason that the operator gave; empty in the answer to a keep-alive
      */
-    record Recall(long number, long token, long graceMillis, String reason) implements Response {}
+    record Recall(long number, long token, long graceMillis, String reason) implements Response {
+        /** The shortest revocation grace period. */
+        public static final long AT_ONCE = 1;
+    }
 
     /**
      * A page of locks, each with its oldest holder and none of its waiters.
@@ -355,12 +374,12 @@ public sealed interface Response {
 
     /**
      * Push: the cluster has ended the wait of the acquire with this request number, without
-     * granting the lock. Since version 3.
+     * granting the lock.
      */
     record WaitRefused(long number, Refused why) implements Response {}
 
     /**
-     * A page of latches, resized semaphores and reservations. Since version 3.
+     * A page of latches, resized semaphores and reservations.
      *
      * @param cursor the cursor for the next page, or empty after the last. Any page may be empty
      */
@@ -374,12 +393,12 @@ public sealed interface Response {
     /**
      * Answers a {@link Request.ForceDelete} with the number of names that it affected. A name
      * counts if its latch, its reservation or the permit count of its resized semaphore was
-     * deleted. Since version 3.
+     * deleted.
      */
     record Deleted(int count) implements Response {}
 
     /**
-     * The cluster as one node sees it. Since version 3.
+     * The cluster as one node sees it.
      *
      * @param clusterId the random id of the cluster; empty if the node is not a member of one
      */
@@ -399,11 +418,11 @@ public sealed interface Response {
      */
     record MemberView(Member member, boolean isReachable, String configuredClient) {}
 
-    /** The {@link KeyTransaction} has taken effect. Since version 3. */
+    /** The {@link KeyTransaction} has taken effect. */
     record Transacted(KeyResult result) implements Response {}
 
     /**
-     * A node's version and start time. Since version 4. Internal, not public API.
+     * A node's version and start time.
      *
      * @param version the version of raft-lock, such as 0.3.0
      * @param startedEpochMillis the start time on the node's wall clock; changes only with a
@@ -422,8 +441,7 @@ public sealed interface Response {
             implements Response {}
 
     /**
-     * Whether the cluster can grant locks, as one node sees it. Since version 4. Internal, not
-     * public API.
+     * Whether the cluster can grant locks, as one node sees it.
      *
      * @param obstacle what prevents grants, apart from the restore grace period; empty if nothing
      *     does
@@ -440,7 +458,7 @@ public sealed interface Response {
     }
 
     /**
-     * A page of a node's lock history. Since version 4. Internal, not public API.
+     * A page of a node's lock history.
      *
      * @param nowMillis the node's current epoch time
      * @param position the position of the last entry that the node has applied
@@ -469,24 +487,21 @@ public sealed interface Response {
         }
     }
 
-    /** A node's warnings about expiring certificates. Since version 5. Internal, not public API. */
+    /** A node's warnings about expiring certificates. */
     record Certificates(List<String> warnings) implements Response {
         public Certificates {
             warnings = List.copyOf(warnings);
         }
     }
 
-    /** The busiest locks of the last few minutes. Since version 4. Internal, not public API. */
+    /** The busiest locks of the last few minutes. */
     record Busiest(String nodeId, long windowMillis, List<LockActivity> locks) implements Response {
         public Busiest {
             locks = List.copyOf(locks);
         }
     }
 
-    /**
-     * The versions of Redis keys, in the order of the request's names. Since version 4. Internal,
-     * not public API.
-     */
+    /** The versions of Redis keys, in the order of the request's names. */
     record Versions(List<KeyVersion> versions) implements Response {
         public Versions {
             versions = List.copyOf(versions);
@@ -494,7 +509,7 @@ public sealed interface Response {
     }
 
     /**
-     * The address of a node's Redis port. Since version 4. Internal, not public API.
+     * The address of a node's Redis port.
      *
      * @param address empty if the node has no Redis port
      */
@@ -502,7 +517,7 @@ public sealed interface Response {
 
     /**
      * How a node can serve this connection. Pushed before its {@link Welcome}, and after each
-     * change. Since version 6. Internal, not public API.
+     * change.
      *
      * @param term the leader's term
      * @param leaderAddress the leader's client address, or empty if unknown

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param callId the call id of the request, or {@link #PUSH}
  * @param members the members, if the request asked for them and the client's list differs;
- *     otherwise null. Since version 2
+ *     otherwise null
  */
 public record ResponseFrame(long callId, Response response, @Nullable ClientAddresses members) {
     /** The call id of responses without a request. */

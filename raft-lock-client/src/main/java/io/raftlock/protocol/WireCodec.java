@@ -100,7 +100,12 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         } else if (request instanceof Request.FirstAttempt first) {
             TransactCodec.write(out, first.request());
         } else {
-            WIRE.write(out, request);
+            switch (request.kind()) {
+                // These kinds leave out the last component of their record.
+                case FORCE_RELEASE, RESIZE_SEMAPHORE -> WIRE.writeFirst(out, request, 5);
+                case COUNT_DOWN -> WIRE.writeFirst(out, request, 6);
+                default -> WIRE.write(out, request);
+            }
         }
     }
 
@@ -111,6 +116,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             case RELEASE -> readRelease(in);
             case TRANSACT -> TransactCodec.read(in);
             case FIRST_ATTEMPT -> new Request.FirstAttempt(TransactCodec.read(in));
+            case FORCE_RELEASE, RESIZE_SEMAPHORE -> WIRE.readFirst(in, kind.type(), 5);
+            case COUNT_DOWN -> WIRE.readFirst(in, kind.type(), 6);
             default -> WIRE.read(in, kind.type());
         };
     }
@@ -123,6 +130,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             out.writeInt(queued.position());
         } else if (response instanceof Response.Transacted transacted) {
             TransactCodec.writeResult(out, transacted.result());
+        } else if (response instanceof Response.MarkedUsers marked) {
+            WIRE.write(out, marked.page());
         } else if (!(response instanceof Response.Released)) {
             WIRE.write(out, response);
         }

@@ -1,12 +1,11 @@
 package io.raftlock.tls;
 
+import io.raftlock.io.UserFile;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -136,15 +135,7 @@ public record PemFile(Path path) {
     }
 
     private String text() {
-        try {
-            return Files.readString(path, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException missing) {
-            throw invalidFile("does not exist");
-        } catch (IOException unreadable) {
-            throw invalidFile(
-                    "cannot be read (%s): give read access to the user that runs this process, also on its directory"
-                            .formatted(unreadable.getClass().getSimpleName()));
-        }
+        return new String(UserFile.read(path), StandardCharsets.ISO_8859_1);
     }
 
     private IllegalArgumentException invalidFile(String problem) {

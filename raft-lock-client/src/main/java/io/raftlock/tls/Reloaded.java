@@ -1,11 +1,11 @@
 package io.raftlock.tls;
 
+import io.raftlock.io.UserFile;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -31,15 +31,6 @@ public final class Reloaded<T> implements Supplier<T> {
     private boolean hasWarned;
     private volatile boolean isRefused;
     private volatile T value;
-
-    /**
-     * Loads the initial value from the files.
-     *
-     * @param read loads the value, or throws {@link IllegalArgumentException} on invalid contents
-     */
-    public Reloaded(List<Path> files, Supplier<T> read) {
-        this(files, read, previous -> read.get());
-    }
 
     /**
      * Loads the initial value from the files.
@@ -106,14 +97,12 @@ public final class Reloaded<T> implements Supplier<T> {
             value = reloader.apply(value);
             loadedContents = currentContents;
             clearRejection();
-            LOG.info("new connections use the changed {}", names());
+            LOG.info("reloaded {}", names());
         } catch (RuntimeException invalid) {
             // Catch unexpected exceptions too, because they would cancel the polling task.
             boolean isRepeatedFailure = Arrays.deepEquals(currentContents, rejectedContents);
             if (isRepeatedFailure && !hasWarned) {
-                LOG.warn(
-                        "{}; until then, new connections use the previous files",
-                        invalid.getMessage());
+                LOG.warn("{}; until then, the previous contents stay in use", invalid.getMessage());
                 isRefused = true;
             }
             rejectedContents = currentContents;
@@ -138,8 +127,9 @@ public final class Reloaded<T> implements Supplier<T> {
      */
     private Object[] contents() {
         return Stream.concat(
-                        files.stream().map(Reloaded::content),
-                        suppliers.stream().map(Reloaded::valueOf))
+                        files.stream().<Supplier<?>>map(file -> () -> UserFile.read(file)),
+                        suppliers.stream())
+                .map(Reloaded::valueOf)
                 .toArray();
     }
 
@@ -147,15 +137,7 @@ public final class Reloaded<T> implements Supplier<T> {
         try {
             return supplier.get();
         } catch (RuntimeException unavailable) {
-            // As with an unreadable file, the failure is reported when the value is loaded.
-            return new byte[0];
-        }
-    }
-
-    private static byte[] content(Path file) {
-        try {
-            return Files.readAllBytes(file);
-        } catch (IOException unreadable) {
+            // The failure is reported when the value is loaded.
             return new byte[0];
         }
     }

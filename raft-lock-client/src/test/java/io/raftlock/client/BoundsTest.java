@@ -3,7 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.client.internal.link.Address;
+import io.raftlock.client.internal.link.Endpoints;
+import io.raftlock.io.HostPort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,15 +93,15 @@ class BoundsTest {
     @ParameterizedTest
     @ValueSource(strings = {"host:1", "10.0.0.1:7400", "[::1]:65535", "a.example.org:80"})
     void anEndpointIsKeptAsItIs(String endpoint) {
-        assertThat(Address.parseAll(endpoint).get(0)).hasToString(endpoint);
+        assertThat(Endpoints.parse(endpoint).get(0)).hasToString(endpoint);
     }
 
     @Test
     void endpointsMayHaveBlanksAroundThemAndCommasBetweenThem() {
-        List<Address> both = List.of(new Address("a", 1), new Address("b", 2));
-        assertThat(Address.parseAll("a:1, b:2".split(","))).isEqualTo(both);
-        assertThat(Address.parseAll("a:1,b:2")).isEqualTo(both);
-        assertThat(Address.parseAll(" a:1 ", "\tb:2\n")).isEqualTo(both);
+        List<HostPort> both = List.of(new HostPort("a", 1), new HostPort("b", 2));
+        assertThat(Endpoints.parse("a:1, b:2".split(","))).isEqualTo(both);
+        assertThat(Endpoints.parse("a:1,b:2")).isEqualTo(both);
+        assertThat(Endpoints.parse(" a:1 ", "\tb:2\n")).isEqualTo(both);
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -269,10 +270,10 @@ class GoldenFramesTest {
         LockName name = new LockName("orders/42");
         request(
                 "request.count_down_with_lifetime",
-                new Request.CountDownWithLifetime(session, 9, 8, name, 3, 1, 60_000));
+                new Request.CountDown(session, 9, 8, name, 3, 1, 60_000));
         request(
                 "request.resize_with_lifetime",
-                new Request.ResizeWithLifetime(session, 9, 8, name, 5, 60_000));
+                new Request.ResizeSemaphore(session, 9, 8, name, 5, 60_000));
         request("request.delete", new Request.Delete(session, 9, 8, name, LockMode.Kind.LATCH));
         request("request.list_locks_of_session", new Request.ListLocksOfSession("secret", session));
         request(
@@ -283,8 +284,7 @@ class GoldenFramesTest {
                 new Request.ForceDelete("secret", List.of(name, new LockName("b")), "hung"));
         request(
                 "request.force_release_of_session",
-                new Request.ForceReleaseOfSession(
-                        new Request.ForceRelease("secret", name, 0x3003, 5_000, "hung"), session));
+                new Request.ForceRelease("secret", name, 0x3003, 5_000, "hung", session));
         request(
                 "request.set_quota.latches",
                 new Request.SetQuota(
@@ -505,12 +505,30 @@ class GoldenFramesTest {
     @Test
     void everyRecordOfAMessageHasAKind() {
         assertThat(Stream.of(Request.Kind.values()).<Class<?>>map(Request.Kind::type))
-                .hasSameElementsAs(
-                        records(Request.class)
-                                .filter(type -> type != Request.AcquireWithExtras.class)
-                                .toList());
+                .hasSameElementsAs(records(Request.class).toList());
         assertThat(Stream.of(Response.Kind.values()).<Class<?>>map(Response.Kind::type))
-                .hasSameElementsAs(records(Response.class).toList());
+                .hasSameElementsAs(
+                        records(Response.class)
+                                .filter(type -> type != Response.MarkedUsers.class)
+                                .toList());
+    }
+
+    @Test
+    void markedUsersAreAPageOfUsersAndField4() {
+        Response.Users page =
+                new Response.Users(
+                        List.of(
+                                new Response.User("a", true, List.of()),
+                                new Response.User("b", true, List.of())));
+        ResponseFrame marked = new ResponseFrame(1, new Response.MarkedUsers(page, Set.of("b")));
+        ByteBuf expected = Unpooled.buffer();
+        MessageCodec.encode(new ResponseFrame(1, page), expected);
+        expected.writeByte(4).writeShort(1).writeByte(0b10);
+
+        ByteBuf actual = Unpooled.buffer();
+        MessageCodec.encode(marked, actual);
+        assertThat(actual).isEqualTo(expected);
+        assertThat(MessageCodec.decodeResponse(actual)).isEqualTo(marked);
     }
 
     private static Stream<Class<?>> records(Class<?> type) {
@@ -556,28 +574,6 @@ class GoldenFramesTest {
                         "19 CHANGE_REFUSED",
                         "20 LIMIT_REACHED",
                         "21 TOO_MANY_PERMITS");
-    }
-
-    @Test
-    void theRequestsThatOlderNodesCannotReadRequireVersion3() {
-        assertThat(FRAMES.keySet())
-                .filteredOn(
-                        name ->
-                                FRAMES.get(name) instanceof RequestFrame frame
-                                        && frame.request().requiredVersion() == 3)
-                .containsExactlyInAnyOrder(
-                        "request.count_down_with_lifetime",
-                        "request.resize_with_lifetime",
-                        "request.delete",
-                        "request.describe_cluster",
-                        "request.transact",
-                        "request.list_locks_of_session",
-                        "request.list_stored",
-                        "request.force_delete",
-                        "request.force_release_of_session",
-                        "request.set_quota.latches",
-                        "request.set_quota.semaphores",
-                        "request.acquire.beyond_declared");
     }
 
     @Test

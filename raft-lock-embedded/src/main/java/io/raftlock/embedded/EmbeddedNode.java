@@ -21,6 +21,8 @@ import java.util.function.Consumer;
  *         .member("n2", "app-2.example:7101", "app-2.example:7401")
  *         .member("n3", "app-3.example:7101", "app-3.example:7401")
  *         .dataDirectory(Path.of("/var/lib/billing/raft-lock"))
+ *         .option("insecure", "true") // on a private network; otherwise set up TLS and users
+ *         .option("bootstrap", System.getenv().getOrDefault("FIRST_DEPLOYMENT", "false"))
  *         .onFailure(failure -> alert(failure.getMessage()))
  *         .start();
  * RaftLockClient client = RaftLockClient.builder().endpoints(node.endpoints()).build();
@@ -164,11 +166,13 @@ public final class EmbeddedNode implements AutoCloseable {
         }
 
         /**
-         * Starts the node, and returns once it is running. A new cluster is bootstrapped when all
-         * its members have been started; this method does not wait for them.
+         * Starts the node, and returns once it is running. A new cluster begins when all its
+         * members have been started with the option {@code bootstrap}; this method does not wait
+         * for them.
          *
          * @throws EmbeddedNodeException if the node cannot start. Its cause is an {@link
-         *     IllegalArgumentException} if a setting is unknown, missing or malformed
+         *     IllegalArgumentException} if a setting is unknown, missing or malformed, as when
+         *     other machines can reach a node that has neither {@code tls} nor {@code insecure}
          */
         public EmbeddedNode start() {
             TemporaryNode temporary = isTemporary ? TemporaryNode.create() : null;
@@ -187,6 +191,7 @@ public final class EmbeddedNode implements AutoCloseable {
             List<Member> nodes = new ArrayList<>(members);
             if (temporary != null) {
                 all.put("node-id", TemporaryNode.ID);
+                all.put("bootstrap", "true");
                 all.put("data-dir", temporary.directory().toString());
                 if (nodes.isEmpty()) {
                     nodes.add(

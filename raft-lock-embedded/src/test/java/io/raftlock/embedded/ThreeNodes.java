@@ -43,6 +43,7 @@ final class ThreeNodes implements AutoCloseable {
                 EmbeddedNode.builder()
                         .nodeId("n" + number)
                         .dataDirectory(directory(number))
+                        .option("bootstrap", "true")
                         .option("limits.low-disk-mib", "0")
                         .onFailure(failures::add);
         for (int i = 0; i < COUNT; i++) {

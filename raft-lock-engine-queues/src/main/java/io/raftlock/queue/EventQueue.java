@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
  * A queue whose events are handled one at a time, in the order in which they were published. A
  * thread that publishes to an idle queue has the turn: it handles the events itself (see {@link
  * InPlace}) or wakes the queue's own thread and passes the turn to it. Until the queue is idle
- * again, other threads only add their events. Any thread may publish.
+ * again, other threads only add their events. Any thread may publish. Internal, not public API.
  */
 public final class EventQueue<E> {
     /**

@@ -7,7 +7,8 @@ import java.util.Deque;
 
 /**
  * Lets a thread handle the events that it publishes. It does so after the call that published them,
- * when every lock taken by that call has been released. One instance per thread.
+ * when every lock taken by that call has been released. One instance per thread. Internal, not
+ * public API.
  */
 public final class InPlace {
     private static final ThreadLocal<InPlace> OF_THREAD = ThreadLocal.withInitial(InPlace::new);

@@ -1,6 +1,6 @@
 package io.raftlock.host;
 
-import io.raftlock.server.logging.LogQueue;
+import io.raftlock.server.logging.NodeLog;
 import io.raftlock.server.raft.engine.ElectionNoise;
 
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,7 @@ final class HostLogger extends LegacyAbstractLogger {
                         && electionNoise.contains(
                                 name, String.valueOf(message), () -> text, nowMillis);
         if (!isNoise) {
-            LogQueue.SHARED.submit(
+            NodeLog.submit(
                     name,
                     isWarningOrError,
                     () -> delegate.atLevel(level).setCause(thrown).log(text));

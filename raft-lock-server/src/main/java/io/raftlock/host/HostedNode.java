@@ -1,15 +1,15 @@
 package io.raftlock.host;
 
-import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.server.logging.LogQueue;
+import io.raftlock.server.logging.NodeLog;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.startup.Preflight;
 import io.raftlock.thread.Daemons;
 
 import org.slf4j.Logger;
@@ -67,7 +67,8 @@ public final class HostedNode {
      * @param isTemporary whether this is a temporary node, which derives its first fencing token
      *     from the clock so that its tokens exceed those of all earlier clusters
      * @param onFailure called once, with a message and the cause, if the node stops on its own
-     * @throws IllegalArgumentException if an option is unknown, missing or malformed
+     * @throws IllegalArgumentException if an option is unknown, missing or malformed, or the
+     *     options would leave the node open unasked
      * @throws Exception if the node cannot start; the message says why, and what to do
      */
     public static HostedNode start(
@@ -78,6 +79,7 @@ public final class HostedNode {
         NodeConfig config = readConfig(options);
         Preflight.check(config);
         Preflight.sentinelWarning(config).ifPresent(LOG::warn);
+        Preflight.bootstrapWarning(config).ifPresent(LOG::warn);
         HostedNode node = new HostedNode(config, isTemporary, onFailure);
         node.start();
         return node;
@@ -85,7 +87,7 @@ public final class HostedNode {
 
     private static NodeConfig readConfig(Map<String, String> options) {
         try {
-            return ConfigOptions.readNode(options);
+            return ConfigOptions.read(options);
         } catch (ConfigException invalid) {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }
@@ -96,7 +98,10 @@ public final class HostedNode {
         try {
             startedOrWaiting.get();
         } catch (ExecutionException failure) {
-            throw failure.getCause() instanceof Exception cause ? cause : failure;
+            Exception cause = failure.getCause() instanceof Exception thrown ? thrown : failure;
+            throw cause.getCause() instanceof ConfigException refusal
+                    ? new IllegalArgumentException(refusal.getMessage(), refusal)
+                    : cause;
         } catch (InterruptedException interrupted) {
             close();
             Thread.currentThread().interrupt();
@@ -156,12 +161,8 @@ public final class HostedNode {
 
     private void reportFailure(String message, Throwable cause) {
         stopReason = "has failed: " + message;
-        LOG.error(
-                "node {} has stopped after a fatal error: {}",
-                config.server().nodeId(),
-                message,
-                cause);
-        LogQueue.SHARED.flush();
+        LOG.error("node {} has stopped after a fatal error: {}", config.nodeId(), message, cause);
+        NodeLog.flush();
         onFailure.accept(message, cause);
     }
 
@@ -173,11 +174,14 @@ public final class HostedNode {
     /** Returns a one-line description of the node's state. */
     public String status() {
         if (!stopReason.isEmpty()) {
-            return config.server().nodeId() + ' ' + stopReason;
+            return config.nodeId() + ' ' + stopReason;
         }
         return isRunning()
                 ? serverFuture.join().health().text()
-                : config.server().nodeId() + " waits for other members";
+                : config.nodeId()
+                        + (config.mayBootstrap()
+                                ? " waits for other members"
+                                : " has no data, and waits for its cluster; to begin a new one, deploy once with \"bootstrap: true\"");
     }
 
     private boolean isRunning() {
@@ -199,11 +203,9 @@ public final class HostedNode {
             Thread.currentThread().interrupt();
         }
         if (stopThread.isAlive()) {
-            LOG.warn(
-                    "node {} has not stopped yet, and is still shutting down",
-                    config.server().nodeId());
+            LOG.warn("node {} has not stopped yet, and is still shutting down", config.nodeId());
         }
-        LogQueue.SHARED.flush();
+        NodeLog.flush();
     }
 
     private void stop() {
@@ -214,7 +216,7 @@ public final class HostedNode {
         try {
             serverFuture.join().close();
         } catch (CompletionException notStarted) {
-            LOG.debug("node {} had not started", config.server().nodeId(), notStarted);
+            LOG.debug("node {} had not started", config.nodeId(), notStarted);
         }
     }
 

@@ -1,12 +1,13 @@
 package io.raftlock.server;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.Response.ClusterIdentity;
+import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.server.net.ClientListener;
+import io.raftlock.server.net.FrontEnd;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.redis.RedisNode;
 
@@ -15,32 +16,30 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /** The parts of a node that its gateways (the HTTP API and the Redis port) use. */
-record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener clients)
-        implements RedisNode {
+record NodeForGateways(ReplicatedLog log, NodeFacts facts, FrontEnd frontEnd) implements RedisNode {
     @Override
     public Leadership leadership() {
         return log.leadership();
     }
 
-    /** Returns the client address of another member; empty for this node or an unknown member. */
     @Override
     public String addressOfOther(String memberId) {
         return facts.addressOfOther(memberId);
     }
 
     @Override
-    public ClientPort clientPort() {
-        return clients::adopt;
-    }
-
-    @Override
-    public ClusterIdentity identity() {
-        return facts.identity();
-    }
-
-    @Override
     public boolean mayAcquire(@Nullable String user, LockName name) {
-        return log.permits(state -> state.keyReads().mayUse(user, name));
+        return refusal() == null && log.permits(state -> state.keyReads().mayUse(user, name));
+    }
+
+    @Override
+    public @Nullable Response refusal() {
+        if (!facts.isClosed() || !log.read(state -> state.access().isEmpty())) {
+            return null;
+        }
+        return log.permits(state -> state.access().isEmpty())
+                ? new Response.Refused(ErrorCode.DENIED, FrontEnd.NO_USERS)
+                : new Response.NotLeader("");
     }
 
     @Override
@@ -53,9 +52,10 @@ record NodeForGateways(ReplicatedLog log, NodeFacts facts, ClientListener client
 
     @Override
     public boolean allowsAnonymous() {
-        return log.permits(
-                state ->
-                        state.membership().isKnown()
-                                && state.access().find(User.ANYONE.id()) != null);
+        return refusal() == null
+                && log.permits(
+                        state ->
+                                state.membership().isKnown()
+                                        && state.access().find(User.ANYONE.id()) != null);
     }
 }

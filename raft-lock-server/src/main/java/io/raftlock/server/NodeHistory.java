@@ -6,7 +6,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.config.ConfigKeys;
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.history.LockHistory;
 import io.raftlock.server.history.LossLog;
 import io.raftlock.server.lock.Command;
@@ -52,8 +51,8 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         history =
                 sizeBytes > 0
                         ? new LockHistory(
-                                new NodeView(config.server(), group, clock),
-                                DataDirectory.history(config.server().dataDir()),
+                                new NodeView(config, group, clock),
+                                DataDirectory.history(config.dataDir()),
                                 sizeBytes,
                                 config.get(ConfigKeys.HISTORY_RETENTION),
                                 System::currentTimeMillis)
@@ -63,7 +62,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         metrics.countDroppedHistory(history == null ? () -> 0 : history::droppedEntries);
     }
 
-    private record NodeView(ServerConfig config, RaftGroup group, NodeClock clock)
+    private record NodeView(NodeConfig config, RaftGroup group, NodeClock clock)
             implements LockHistory.Node {
         @Override
         public String id() {
@@ -93,7 +92,7 @@ final class NodeHistory implements HoldObserver, LogListener, HistorySource, Aut
         @Override
         public boolean isDiskLow() {
             long freeBytes = group.diskSpace().freeBytes();
-            return freeBytes >= 0 && freeBytes < config.limits().lowDiskBytes() + DISK_MARGIN_BYTES;
+            return freeBytes >= 0 && freeBytes < config.lowDiskBytes() + DISK_MARGIN_BYTES;
         }
 
         @Override

@@ -1,17 +1,16 @@
 package io.raftlock.server;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.server.admin.AdminListener;
 import io.raftlock.server.admin.AdminPages;
+import io.raftlock.server.admin.CertificatePages;
+import io.raftlock.server.admin.NodePages;
 import io.raftlock.server.api.ApiListener;
 import io.raftlock.server.backup.Backups;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigKeys;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.server.config.RedisConfig;
-import io.raftlock.server.config.ServerConfig;
-import io.raftlock.server.gateway.LeaderProbe;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.metrics.ActivityRecorder;
 import io.raftlock.server.metrics.ClusterHealth;
@@ -21,6 +20,8 @@ import io.raftlock.server.net.ClientListener;
 import io.raftlock.server.net.FrontEnd;
 import io.raftlock.server.net.LockService;
 import io.raftlock.server.net.StateLimit;
+import io.raftlock.server.operator.Administrator;
+import io.raftlock.server.operator.NodeDescription;
 import io.raftlock.server.raft.EntryObserver;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeStartException;
@@ -29,8 +30,12 @@ import io.raftlock.server.raft.group.RaftGroup;
 import io.raftlock.server.redis.RedisListener;
 import io.raftlock.server.session.NodeClock;
 import io.raftlock.server.session.TickLoop;
+import io.raftlock.server.startup.Exposure;
+import io.raftlock.server.startup.GroupSetup;
+import io.raftlock.server.startup.WarmUp;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.wire.BindFailure;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,8 +68,7 @@ public final class RaftLockServer implements AutoCloseable {
     /** Redisson asks a Sentinel every second, and connects to the new master before it leaves. */
     private static final Duration DEPARTURE_TIMEOUT = Duration.ofSeconds(3);
 
-    private final ServerConfig config;
-    private final NodeConfig nodeConfig;
+    private final NodeConfig config;
     private final long stateLimitBytes;
     private final @Nullable NodeTls tls;
     private final ClientListener listener;
@@ -77,33 +81,31 @@ public final class RaftLockServer implements AutoCloseable {
     private final NodeClock clock = new NodeClock(System::nanoTime);
     private final NodeHistory history;
     private final AdminPages pages;
-    private final Exposure exposure;
+
     private final AdminListener admin = new AdminListener();
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable ActivityRecorder activity;
     private volatile @Nullable ApiListener api;
     private volatile @Nullable RedisListener redis;
-    private volatile @Nullable LeaderProbe leaderProbe;
 
-    private RaftLockServer(NodeConfig nodeConfig, long stateLimitBytes, FatalHandler fatalHandler) {
-        config = nodeConfig.server();
-        this.nodeConfig = nodeConfig;
+    private RaftLockServer(NodeConfig config, long stateLimitBytes, FatalHandler fatalHandler)
+            throws NodeStartException {
+        Exposure exposure = Exposure.judge(config);
+        this.config = config;
         this.stateLimitBytes = stateLimitBytes;
-        tls = GroupSetup.tls(nodeConfig);
+        tls = GroupSetup.tls(config);
         listener =
                 new ClientListener(
-                        config.limits().connections(), tls == null ? null : tls.clientPort());
+                        config.get(ConfigKeys.CONNECTIONS), tls == null ? null : tls.clientPort());
         tickLoop = new TickLoop(failure -> fatalHandler.fatal("the tick thread failed", failure));
-        group = new RaftGroup(GroupSetup.settings(nodeConfig, tls), fatalHandler);
+        group = new RaftGroup(GroupSetup.settings(config, tls), fatalHandler);
         // Keep leaders from automatically raising the log format above the configured limit.
-        group.holdFormat(nodeConfig.formatLimit());
+        group.holdFormat(config.formatLimit());
         // After a restore, tokens must exceed any that the lost cluster could have issued by now.
         group.liftTokensAbove(() -> FirstState.tokensBefore(Instant.now()));
-        backups =
-                new Backups(
-                        config.cluster(), group, config.dataDir(), config.limits().lowDiskBytes());
-        description = new NodeDescription(nodeConfig, group, group::lineage, tls);
+        backups = new Backups(config.cluster(), group, config.dataDir(), config.lowDiskBytes());
+        description = new NodeDescription(config, exposure, group, group::lineage, tls);
         metrics =
                 new ServerMetrics(
                         group,
@@ -120,9 +122,9 @@ public final class RaftLockServer implements AutoCloseable {
         }
         lockAges = new LockAgeWatch(group);
         metrics.register(lockAges);
-        history = new NodeHistory(nodeConfig, group, clock, metrics);
+        history = new NodeHistory(config, group, clock, metrics);
         group.observeHolds(history);
-        exposure = new Exposure(nodeConfig, group);
+
         NodePages nodePages =
                 new NodePages(
                         config.nodeId(),
@@ -130,7 +132,7 @@ public final class RaftLockServer implements AutoCloseable {
                         group::diskSpace,
                         this::clusterHealth,
                         metrics,
-                        () -> Exposure.of(nodeConfig, group));
+                        description::exposure);
         pages = tls == null ? nodePages : withCertificates(nodePages, metrics, tls);
     }
 
@@ -155,15 +157,6 @@ public final class RaftLockServer implements AutoCloseable {
     public static RaftLockServer start(NodeConfig config, FatalHandler fatalHandler)
             throws NodeStartException {
         return start(config, StateLimit.ofOwnHeap(), fatalHandler);
-    }
-
-    /**
-     * Like {@link #start(NodeConfig, FatalHandler)}, with defaults for the settings that a {@link
-     * ServerConfig} lacks.
-     */
-    public static RaftLockServer start(ServerConfig config, FatalHandler fatalHandler)
-            throws NodeStartException {
-        return start(NodeConfig.of(config), fatalHandler);
     }
 
     /**
@@ -205,17 +198,6 @@ public final class RaftLockServer implements AutoCloseable {
             openAdmin(config.adminAddress().get());
         }
         Administrator administrator = new Administrator(config, group, description, backups);
-        if (config.apiAddress().isPresent()) {
-            openApi(config.apiAddress().get());
-        }
-        if (nodeConfig.redis().address().isPresent()) {
-            openRedis(nodeConfig.redis().address().get());
-        }
-        if (api != null || redis != null) {
-            leaderProbe = new LeaderProbe(gatewayNode(), tls == null ? null : tls.anonymousLinks());
-            group.watchLeader(leaderProbe::lastAnswerNanos);
-            leaderProbe.start();
-        }
         LockService service =
                 new LockService(
                         description, administrator, group, clock, tickLoop, stateLimitBytes);
@@ -223,13 +205,21 @@ public final class RaftLockServer implements AutoCloseable {
         frontEnd.measureAcquires(metrics::acquired);
         frontEnd.measureLists(metrics::listRead);
         frontEnd.serveHistory(history);
-        group.relayFor(frontEnd.enableRelays(config.limits().connections()));
+        // A member relays the clients on its port, and the callers of its gateways.
+        int maxStreams = 2 * config.get(ConfigKeys.CONNECTIONS) + 2;
+        group.relayFor(frontEnd.enableRelays(maxStreams, BufferBudget.OF_PROCESS));
+        NodeForGateways node = new NodeForGateways(group, description, frontEnd);
+        if (config.apiAddress().isPresent()) {
+            openApi(config.apiAddress().get(), node);
+        }
+        if (config.redisAddress().isPresent()) {
+            openRedis(config.redisAddress().get(), node);
+        }
         tickLoop.start(service::turn);
         // Open before starting the log, so that the node can report its status while it waits for
         // the other members to bootstrap.
         listener.open(frontEnd);
-        // Warn if other machines can reach this node without TLS or authentication.
-        exposure.warn();
+
         // Include the serving threads and the memory limit in the health checks.
         group.watchService(
                 Stream.concat(Stream.of(tickLoop), listener.threads().stream()).toList(),
@@ -240,7 +230,7 @@ public final class RaftLockServer implements AutoCloseable {
                 clock::clusterMillis);
         history.start();
         if (config.adminAddress().isPresent() || config.apiAddress().isPresent()) {
-            lockAges.start(() -> frontEnd.newAgeScan(nodeConfig.get(ConfigKeys.IGNORED_PREFIXES)));
+            lockAges.start(() -> frontEnd.newAgeScan(config.get(ConfigKeys.IGNORED_PREFIXES)));
         }
         if (config.members().size() > 1) {
             WarmUp.start();
@@ -259,9 +249,7 @@ public final class RaftLockServer implements AutoCloseable {
                                         "the HTTP API and the console are at {}://{}/",
                                         tls == null ? "http" : "https",
                                         address));
-        nodeConfig
-                .redis()
-                .address()
+        config.redisAddress()
                 .ifPresent(address -> LOG.info("Redis clients are served at {}", address));
     }
 
@@ -283,11 +271,9 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    private void openApi(HostPort address) throws NodeStartException {
+    private void openApi(HostPort address, NodeForGateways node) throws NodeStartException {
         activity = metrics.recordActivity(group.metrics());
-        api =
-                new ApiListener(
-                        config, new NodeForApi(gatewayNode(), group, activity, lockAges), tls);
+        api = new ApiListener(config, new NodeForApi(node, group, activity, lockAges), tls);
         try {
             api.open(resolve("api-address", address));
         } catch (IOException failure) {
@@ -295,19 +281,15 @@ public final class RaftLockServer implements AutoCloseable {
         }
     }
 
-    private void openRedis(HostPort address) throws NodeStartException {
-        redis = new RedisListener(nodeConfig, gatewayNode(), tls);
+    private void openRedis(HostPort address, NodeForGateways node) throws NodeStartException {
+        redis = new RedisListener(config, node, tls);
         metrics.register(redis.metrics());
         history.onHoldEnded(redis::holdEnded);
         try {
-            redis.open(resolve(RedisConfig.ADDRESS, address));
+            redis.open(resolve("redis-address", address));
         } catch (IOException failure) {
-            throw cannotListen(RedisConfig.ADDRESS, address, failure);
+            throw cannotListen("redis-address", address, failure);
         }
-    }
-
-    private NodeForGateways gatewayNode() {
-        return new NodeForGateways(group, description, listener);
     }
 
     private static InetSocketAddress resolve(String key, HostPort address)
@@ -402,9 +384,6 @@ public final class RaftLockServer implements AutoCloseable {
         if (redis != null) {
             redis.close();
         }
-        if (leaderProbe != null) {
-            leaderProbe.close();
-        }
     }
 
     private void closeAllExceptLog() {
@@ -415,7 +394,7 @@ public final class RaftLockServer implements AutoCloseable {
         listener.close();
         admin.close();
         history.close();
-        exposure.close();
+
         lockAges.close();
         metrics.close();
         tickLoop.close();

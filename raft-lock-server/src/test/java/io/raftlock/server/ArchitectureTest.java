@@ -271,7 +271,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule gatewaysDoNotKnowTheirPorts =
-            serverDependencies(GATEWAY, GATEWAY, CONFIG, LOG, WIRE, TLS);
+            serverDependencies(GATEWAY, GATEWAY, LOG, NET, WIRE);
 
     @ArchTest
     static final ArchRule jsonKnowsNoServer = serverDependencies("io.raftlock.json..", PROTOCOL);
@@ -288,7 +288,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule tlsKnowsTheConfigurationAlone = serverDependencies(TLS, CONFIG, TLS);
 
-    @ArchTest static final ArchRule theRelayLinkKnowsNobody = serverDependencies(RELAY, RELAY);
+    @ArchTest
+    static final ArchRule theRelayLinkKnowsOnlyTheWire = serverDependencies(RELAY, RELAY, WIRE);
 
     @ArchTest static final ArchRule theWireKnowsNobody = serverDependencies(WIRE, WIRE);
 

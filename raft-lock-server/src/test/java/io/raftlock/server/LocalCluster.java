@@ -11,7 +11,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.format.Formats;
 
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final List<Path> files;
     private final List<Integer> redisPorts;
-    private final List<ServerConfig> configs;
+    private final List<NodeConfig> configs;
     private final Map<Integer, RaftLockServer> running = new ConcurrentSkipListMap<>();
     private final List<RaftLockClient> clients = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ public final class LocalCluster implements AutoCloseable {
     private LocalCluster(List<Path> files, List<Integer> redisPorts) {
         this.files = files;
         this.redisPorts = redisPorts;
-        configs = files.stream().map(file -> ConfigLoader.of(file).node().server()).toList();
+        configs = files.stream().map(file -> ConfigLoader.of(file).node()).toList();
     }
 
     /** Returns a builder for a cluster with its configuration files and data in the folder. */
@@ -65,6 +65,7 @@ public final class LocalCluster implements AutoCloseable {
         private final List<String> settings = new ArrayList<>();
         private final Map<Integer, String> listening = new HashMap<>();
         private final Map<Integer, String> advertised = new HashMap<>();
+        private final Map<Integer, Integer> tappedRaftPorts = new HashMap<>();
         private int size = 1;
         private boolean hasRedisPort;
 
@@ -92,6 +93,12 @@ public final class LocalCluster implements AutoCloseable {
         public Builder behindProxy(int node, String ownAddress, String proxyAddress) {
             listening.put(node, ownAddress);
             advertised.put(node, proxyAddress);
+            return this;
+        }
+
+        /** Makes a node advertise this Raft port of 127.0.0.1, and listen on that of 127.0.0.2. */
+        public Builder raftBehindProxy(int node, int port) {
+            tappedRaftPorts.put(node, port);
             return this;
         }
 
@@ -123,14 +130,18 @@ public final class LocalCluster implements AutoCloseable {
 
         private NodeYaml.Member member(int node) {
             return new NodeYaml.Member(
-                    id(node), freeAddress(), advertised.getOrDefault(node, freeAddress()));
+                    id(node),
+                    "127.0.0.1:" + tappedRaftPorts.getOrDefault(node, ports.next()),
+                    advertised.getOrDefault(node, freeAddress()));
         }
 
         private NodeYaml.Own own(int node, NodeYaml.Member member) {
             return new NodeYaml.Own(
                     member.id(),
                     folder.resolve(member.id()).toAbsolutePath(),
-                    member.raftAddress(),
+                    tappedRaftPorts.containsKey(node)
+                            ? "127.0.0.2:" + tappedRaftPorts.get(node)
+                            : member.raftAddress(),
                     listening.getOrDefault(node, member.clientAddress()),
                     freeAddress());
         }
@@ -212,7 +223,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Returns the configuration with which a node first started. */
-    public ServerConfig config(int node) {
+    public NodeConfig config(int node) {
         return configs.get(node);
     }
 

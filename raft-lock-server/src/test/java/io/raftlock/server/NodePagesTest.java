@@ -3,6 +3,7 @@ package io.raftlock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.server.admin.AdminPages.Health;
+import io.raftlock.server.admin.NodePages;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
@@ -15,7 +16,6 @@ import io.raftlock.server.raft.storage.DiskSpace;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,11 +32,10 @@ class NodePagesTest {
     }
 
     private static NodePages pages(Leadership leadership, DiskSpace disk) {
-        return pages(leadership, disk, Optional.empty());
+        return pages(leadership, disk, "");
     }
 
-    private static NodePages pages(
-            Leadership leadership, DiskSpace disk, Optional<String> exposure) {
+    private static NodePages pages(Leadership leadership, DiskSpace disk, String exposure) {
         ReplicatedLog log = new StandingLog(leadership, new LockStateMachine());
         return new NodePages(
                 "n1",
@@ -68,7 +67,7 @@ class NodePagesTest {
 
     @Test
     void aNodeThatOthersReachWithoutTlsSaysSo() {
-        assertThat(pages(LEADS, ENOUGH, Optional.of("takes all")).health())
+        assertThat(pages(LEADS, ENOUGH, "takes all").health())
                 .isEqualTo(new Health(true, "n1 leads in term 7; insecure: takes all"));
     }
 

@@ -19,6 +19,13 @@ public final class TestNodes {
 
     private TestNodes() {}
 
+    /** Runs the node with that configuration file as a process of its own. */
+    public static void main(String[] args) {
+        RaftLockServer node = start(Path.of(args[0]));
+        Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+        node.awaitStop();
+    }
+
     public static RaftLockServer start(Path config) {
         return start(config, THROWING);
     }

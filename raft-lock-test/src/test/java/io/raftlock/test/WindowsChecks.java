@@ -121,6 +121,7 @@ public final class WindowsChecks {
                 EmbeddedNode.builder()
                         .nodeId("n" + number)
                         .dataDirectory(directory(number))
+                        .option("bootstrap", "true")
                         .option("snapshot.interval", "1s")
                         .option("snapshot.margin", "1");
         for (int i = 0; i < NODES; i++) {

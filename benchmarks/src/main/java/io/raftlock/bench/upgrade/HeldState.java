@@ -37,10 +37,8 @@ final class HeldState implements AutoCloseable {
         waiter = clients.build();
         grants.add(holder.lock("held/mutex").acquire(LEASED.metadata("kept")));
         queue("held/mutex", waiter.lock("held/mutex").acquireAsync());
-        if (!OldRelease.HAS_ONLY_MUTEXES) {
-            holdOtherKinds();
-            queueForOtherKinds();
-        }
+        holdOtherKinds();
+        queueForOtherKinds();
         for (String name : waits.keySet()) {
             Await.until("somebody waits for " + name, Expect.BOUND, () -> waiters(name) > 0);
         }
@@ -84,9 +82,7 @@ final class HeldState implements AutoCloseable {
     }
 
     private int waiters(String name) {
-        return OldRelease.HAS_ONLY_MUTEXES
-                ? holder.describe(name).map(LockInfo::waiters).orElse(0)
-                : holder.details(name).map(LockDetails::waiterCount).orElse(0);
+        return holder.details(name).map(LockDetails::waiterCount).orElse(0);
     }
 
     private List<String> describe() {
@@ -96,9 +92,6 @@ final class HeldState implements AutoCloseable {
     }
 
     private String describe(String name) {
-        if (OldRelease.HAS_ONLY_MUTEXES) {
-            return name + ": " + holder.describe(name);
-        }
         return "%s: token %s, %s"
                 .formatted(
                         name,
@@ -120,18 +113,15 @@ final class HeldState implements AutoCloseable {
         List<String> found = describe();
         Expect.that(found.equals(expected), "the locks are " + expected + ", not " + found);
         Expect.that(
-                OldRelease.HAS_ONLY_MUTEXES
-                        || holder.describe(CACHED).filter(LockInfo::isCached).isPresent(),
+                holder.describe(CACHED).filter(LockInfo::isCached).isPresent(),
                 "a lock is still cached");
     }
 
     /** Releases everything, and checks that each waiter gets its turn. */
     void release() {
         grants.forEach(LockGrant::release);
-        if (!OldRelease.HAS_ONLY_MUTEXES) {
-            holder.latch(LATCH, 2).countDown();
-            queue(CACHED, waiter.lock(CACHED).acquireAsync());
-        }
+        holder.latch(LATCH, 2).countDown();
+        queue(CACHED, waiter.lock(CACHED).acquireAsync());
         waits.forEach((name, wait) -> Expect.completes(wait, "the wait for " + name + " ends"));
     }
 

@@ -13,15 +13,12 @@ import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.protocol.Response.NodeStatus;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -37,59 +34,30 @@ final class MixedCluster implements AutoCloseable {
             List.of("snapshot:", "  interval: 10s", "  margin: 10");
 
     private static final String ADMIN_SECRET = "admin-secret: upgrade-check\n";
-    private static final int MAX_ELECTIONS = 20;
-    private static final Duration SESSION_TTL = Duration.ofSeconds(20);
+    static final Duration SESSION_TTL = Duration.ofSeconds(20);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final List<NodeSpec> specs = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentHashMap<>();
-    private final Map<String, Distribution> builds = new HashMap<>();
-    private final Distribution current;
-    private String settingsOfCurrent = "";
     private final Thread atExit = new Thread(this::killAll);
 
     /** Writes the configurations, and starts no node. */
-    MixedCluster(Path folder, Distribution current) throws IOException {
-        this.current = current;
+    MixedCluster(Path folder) throws IOException {
         LoopbackPorts ports = new LoopbackPorts();
         IDS.forEach(id -> specs.add(NodeSpec.on(ports, id, folder.resolve(id))));
         for (NodeSpec spec : specs) {
             Files.createDirectories(spec.folder());
-            String yaml = NodeYaml.of(spec, specs, SETTINGS);
-            Files.writeString(spec.configFile(), yaml + ADMIN_SECRET);
-            Files.writeString(configWithoutSecret(spec), yaml);
         }
+        holdFormat(0);
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    private static Path configWithoutSecret(NodeSpec spec) {
-        return spec.folder().resolve("without-secret.yaml");
-    }
-
-    /** Whether the build knows the admin secret, and the commands for operators. */
-    private boolean hasAdministration(Distribution build) {
-        return !OldRelease.HAS_ONLY_MUTEXES || build.equals(current);
-    }
-
-    /** From now on, this build runs with that format held. Older builds would reject the key. */
-    void holdFormat(int format) {
-        settingsOfCurrent = "hold-format: " + format + "\n";
-    }
-
-    private Path configFor(NodeSpec spec, Distribution build) {
-        if (!build.equals(current)) {
-            return hasAdministration(build) ? spec.configFile() : configWithoutSecret(spec);
-        }
-        try {
-            Path file =
-                    spec.folder()
-                            .resolve(settingsOfCurrent.isEmpty() ? "current.yaml" : "held.yaml");
-            return Files.exists(file)
-                    ? file
-                    : Files.writeString(
-                            file, Files.readString(spec.configFile()) + settingsOfCurrent);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+    /** Sets the format that nodes hold from their next start, or none for 0. */
+    void holdFormat(int format) throws IOException {
+        String setting = format == 0 ? "" : "hold-format: " + format + "\n";
+        for (NodeSpec spec : specs) {
+            Files.writeString(
+                    spec.configFile(), NodeYaml.of(spec, specs, SETTINGS) + ADMIN_SECRET + setting);
         }
     }
 
@@ -109,43 +77,17 @@ final class MixedCluster implements AutoCloseable {
 
     private void start(String id, Distribution build) {
         NodeSpec spec = specs.get(IDS.indexOf(id));
-        Path config = configFor(spec, build);
         ServerProcess process =
-                new ServerProcess(id, build.server(JVM_FLAGS, config), spec.logFile());
+                new ServerProcess(id, build.server(JVM_FLAGS, spec.configFile()), spec.logFile());
         processes.put(id, process);
-        builds.put(id, build);
         process.start();
     }
 
     private void awaitReady(String id, Distribution build) {
-        command(hasAdministration(build) ? build : current, "check", id, "--wait", "100s");
+        command(build, "check", id, "--wait", "100s");
     }
 
-    String awaitLeader() {
-        return Await.value("a node leads", Expect.BOUND, () -> status().leader()).nodeId();
-    }
-
-    /** Transfers leadership. A leader that cannot is killed and restarted, to force an election. */
-    void makeLeader(String id, Distribution commands) {
-        for (int i = 0; i < MAX_ELECTIONS; i++) {
-            String leader = awaitLeader();
-            Distribution build = Objects.requireNonNull(builds.get(leader));
-            if (hasAdministration(build)) {
-                transfer(id, commands);
-                return;
-            }
-            if (leader.equals(id)) {
-                return;
-            }
-            process(leader).kill();
-            start(leader, build);
-            awaitReady(leader, build);
-        }
-        throw new LoadFailure(
-                "expected that %s leads after %d elections".formatted(id, MAX_ELECTIONS));
-    }
-
-    private void transfer(String id, Distribution build) {
+    void makeLeader(String id, Distribution build) {
         command(build, "transfer", id);
         Await.until(
                 id + " leads",
@@ -159,20 +101,22 @@ final class MixedCluster implements AutoCloseable {
         line.addAll(JVM_FLAGS);
         line.addAll(List.of("-jar", build.jar().toString()));
         line.addAll(List.of(arguments));
-        line.addAll(List.of("--config", configFor(specs.get(0), build).toString()));
+        line.addAll(List.of("--config", specs.get(0).configFile().toString()));
         return Programs.check(Expect.BOUND, line, "");
+    }
+
+    /** Releases the lock with this build's command and its default options. */
+    void forceRelease(String name) {
+        command(Distribution.find(), "release", name, "--force");
     }
 
     /** Returns a builder of clients, without credentials. */
     RaftLockClient.Builder client() {
-        RaftLockClient.Builder builder =
-                RaftLockClient.builder()
-                        .endpoints(endpoints().toArray(String[]::new))
-                        .sessionTtl(SESSION_TTL)
-                        .requestTimeout(REQUEST_TIMEOUT);
-        return OldRelease.HAS_ONLY_MUTEXES
-                ? builder
-                : builder.longWaitThreshold(Duration.ofHours(1));
+        return RaftLockClient.builder()
+                .endpoints(endpoints().toArray(String[]::new))
+                .sessionTtl(SESSION_TTL)
+                .requestTimeout(REQUEST_TIMEOUT)
+                .longWaitThreshold(Duration.ofHours(1));
     }
 
     /**

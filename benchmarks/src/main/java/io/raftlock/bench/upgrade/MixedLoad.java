@@ -50,19 +50,15 @@ final class MixedLoad implements AutoCloseable {
         List<Consumer<RaftLockClient>> kinds = new ArrayList<>();
         kinds.add(client -> exclusively(client.lock("load/mutex"), PLAIN, () -> {}));
         kinds.add(MixedLoad::letLeaseExpire);
-        if (!OldRelease.HAS_ONLY_MUTEXES) {
-            kinds.addAll(
-                    List.of(
-                            client ->
-                                    exclusively(
-                                            client.lockSet("load/a", "load/b"), PLAIN, () -> {}),
-                            this::lockInOrder,
-                            this::useCachedLock,
-                            this::readOrWrite,
-                            MixedLoad::useSemaphore,
-                            MixedLoad::detachAndTakeUp,
-                            this::useLatch));
-        }
+        kinds.addAll(
+                List.of(
+                        client -> exclusively(client.lockSet("load/a", "load/b"), PLAIN, () -> {}),
+                        this::lockInOrder,
+                        this::useCachedLock,
+                        this::readOrWrite,
+                        MixedLoad::useSemaphore,
+                        MixedLoad::detachAndTakeUp,
+                        this::useLatch));
         for (RaftLockClient client : clients) {
             kinds.forEach(kind -> threads.add(Threads.start(() -> repeat(kind, client))));
         }
@@ -86,8 +82,7 @@ final class MixedLoad implements AutoCloseable {
     private void exclusively(DistributedLock lock, AcquireOptions options, Runnable inside) {
         Optional<LockGrant> grant = lock.tryAcquire(PATIENCE, options);
         if (grant.isPresent()) {
-            List<String> names =
-                    OldRelease.HAS_ONLY_MUTEXES ? List.of(lock.name()) : List.copyOf(lock.names());
+            List<String> names = List.copyOf(lock.names());
             for (String name : names) {
                 Expect.that(holders(name).incrementAndGet() == 1, name + " has one holder");
             }

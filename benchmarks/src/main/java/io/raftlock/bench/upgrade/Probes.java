@@ -53,9 +53,6 @@ final class Probes implements AutoCloseable {
     /** Runs all probes, and returns the decisions. Closing ends what they hold and wait for. */
     List<String> run() {
         triesMeetExpiredHolds();
-        if (OldRelease.HAS_ONLY_MUTEXES) {
-            return List.of("try after an expired hold is granted");
-        }
         readersAreGrantedAndExpireTogether();
         return List.of(
                 "oversized waiter " + oversizedWaiter(),
@@ -63,7 +60,16 @@ final class Probes implements AutoCloseable {
                 "timed locker that keeps passing a set " + timedLockerAgainstNameOrder(),
                 "upgrade without its read hold " + upgradeWithoutItsReadHold(),
                 "minimum hold after a take-up " + minimumHoldAfterATakeUp(),
-                "mutex named like a latch that was only read " + nameOfALatchThatWasRead());
+                "mutex named like a latch that was only read " + nameOfALatchThatWasRead(),
+                "holder of a forced release without a grace period " + forcedReleaseByDefault());
+    }
+
+    /** Format 8 refuses the command that waits for the holder, and format 9 applies it. */
+    private String forcedReleaseByDefault() {
+        LockGrant grant = first.lock(prefix + "forced").acquire();
+        cluster.forceRelease(grant.lockName());
+        compareDigests();
+        return grant.isHeld() ? "keeps the lock" : "loses the lock";
     }
 
     private String oversizedWaiter() {
@@ -159,7 +165,7 @@ final class Probes implements AutoCloseable {
     private void triesMeetExpiredHolds() {
         for (int i = 0; i < EXPIRIES; i++) {
             String name = prefix + "expired-" + i;
-            if (i % 2 == 0 || OldRelease.HAS_ONLY_MUTEXES) {
+            if (i % 2 == 0) {
                 holdBriefly(name);
             } else {
                 first.lock(name).acquire(PLAIN.minHold(SHORT)).release();

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** The {@code upgrade-from} command. */
@@ -31,8 +30,8 @@ import java.util.concurrent.Callable;
             "Fills a cluster of that commit with all kinds of state, and upgrades it to this build"
                     + " node by node, under load from the client of that commit. After each node,"
                     + " every member leads once, and the digests must agree. Then it restores a"
-                    + " backup from before the upgrade and one from after it. It leaves out"
-                    + " what that commit does not have.",
+                    + " backup from before the upgrade and one from after it. The commit must"
+                    + " be 0.5.0 or later.",
             "Exits with 1 at the first check that fails. Takes about five minutes."
         })
 public final class UpgradeCommand implements Callable<Integer> {
@@ -57,12 +56,10 @@ public final class UpgradeCommand implements Callable<Integer> {
             names = "--hold-format",
             paramLabel = "FORMAT",
             description =
-                    "hold that commit's log format: upgrade, roll back, upgrade again and finalize")
+                    "hold this log format on all nodes from the start: upgrade, roll back, upgrade again and finalize")
     private int heldFormat;
 
-    @Option(
-            names = "--current-client",
-            description = "use the client of this build; not for commits of version 0.1")
+    @Option(names = "--current-client", description = "use the client of this build")
     @SuppressWarnings("UnusedVariable") // the script chooses the class path
     private boolean usesCurrentClient;
 
@@ -93,51 +90,43 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     private void check(Distribution old, Distribution current)
             throws IOException, InterruptedException {
-        Optional<DurableState> durable;
+        DurableState durable;
         FencingToken lastToken;
-        try (MixedCluster cluster = new MixedCluster(folder.resolve("upgraded"), current)) {
+        try (MixedCluster cluster = new MixedCluster(folder.resolve("upgraded"))) {
+            cluster.holdFormat(heldFormat);
             cluster.startAll(old);
-            durable =
-                    OldRelease.HAS_ONLY_MUTEXES
-                            ? Optional.empty()
-                            : Optional.of(DurableState.create(cluster, old));
-            RaftLockClient.Builder clients = clients(cluster, durable);
+            durable = DurableState.create(cluster, old);
+            RaftLockClient.Builder clients = cluster.client().credentials(durable.user());
             try (HeldState held = new HeldState(clients);
                     MixedLoad load = new MixedLoad(clients)) {
                 new Upgrade(cluster, clients, held, load, folder).run(old, current, heldFormat);
             }
-            durable.ifPresent(state -> state.verify(cluster));
+            durable.verify(cluster);
             lastToken = nextToken(clients);
         }
-        List<String> backups =
-                new ArrayList<>(
-                        OldRelease.HAS_ONLY_MUTEXES
-                                ? List.of("after")
-                                : List.of("before", "after"));
+        List<String> backups = new ArrayList<>(List.of("before", "after"));
         if (heldFormat != 0) {
             backups.add("held");
         }
         for (String backup : backups) {
-            try (MixedCluster cluster =
-                    new MixedCluster(folder.resolve("restored-" + backup), current)) {
+            try (MixedCluster cluster = new MixedCluster(folder.resolve("restored-" + backup))) {
                 boolean isHeld = backup.equals("held");
                 if (isHeld) {
                     cluster.holdFormat(heldFormat);
                 }
-                cluster.command(current, "restore", backupFile(folder, backup));
+                // The holders of the long reservations are gone, so only leases must end.
+                cluster.command(
+                        current,
+                        "restore",
+                        backupFile(folder, backup),
+                        "--grace=" + MixedCluster.SESSION_TTL.toSeconds() + "s");
                 cluster.startAll(isHeld ? old : current);
-                durable.ifPresent(state -> state.verify(cluster));
-                FencingToken token = nextToken(clients(cluster, durable));
+                durable.verify(cluster);
+                FencingToken token = nextToken(cluster.client().credentials(durable.user()));
                 Expect.that(token.compareTo(lastToken) > 0, "tokens rise after a restore");
                 print("restored the backup from " + backup, cluster.awaitEqualDigests());
             }
         }
-    }
-
-    private static RaftLockClient.Builder clients(
-            MixedCluster cluster, Optional<DurableState> durable) {
-        return durable.map(state -> cluster.client().credentials(state.user()))
-                .orElseGet(cluster::client);
     }
 
     /** Takes a lock that was held at the time of both backups. */
@@ -171,14 +160,9 @@ public final class UpgradeCommand implements Callable<Integer> {
 
         void run(Distribution old, Distribution current, int heldFormat)
                 throws InterruptedException {
-            if (OldRelease.HAS_ONLY_MUTEXES) {
-                lead(0, cluster.awaitLeader(), current);
-            } else {
-                lead(0, "n1", old);
-                cluster.command(old, "backup", backupFile(folder, "before"));
-            }
+            lead(0, "n1", old);
+            cluster.command(old, "backup", backupFile(folder, "before"));
             if (heldFormat != 0) {
-                cluster.holdFormat(heldFormat);
                 upgradeAndRollBack(old, current);
             }
             int upgraded = 0;

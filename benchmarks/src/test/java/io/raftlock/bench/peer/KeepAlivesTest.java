@@ -57,7 +57,8 @@ class KeepAlivesTest {
                         Optional.of(
                                 Map.of(
                                                 Request.Kind.HELLO,
-                                                new Response.Welcome(ProtocolLimits.VERSION, "n1"),
+                                                new Response.Welcome(
+                                                        ProtocolLimits.NEWEST_VERSION, "n1"),
                                                 Request.Kind.OPEN_SESSION,
                                                 new Response.SessionOpened(
                                                         new SessionId(7), 10_000),

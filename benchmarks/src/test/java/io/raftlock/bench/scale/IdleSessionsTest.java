@@ -39,7 +39,7 @@ class IdleSessionsTest {
             return new Response.KeptAlive(1, List.of(), List.of());
         }
         return request instanceof Request.Hello
-                ? new Response.Welcome(1, "n1")
+                ? new Response.Welcome(6, "n1")
                 : new Response.SessionOpened(new SessionId(7), TTL.toMillis());
     }
 }

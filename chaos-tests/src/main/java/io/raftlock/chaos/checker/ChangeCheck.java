@@ -58,11 +58,10 @@ final class ChangeCheck extends Check {
         for (NumberedCommand request : evidence.ledger().requests()) {
             if (request.applications().stream().anyMatch(each -> isDone(each.outcome()))) {
                 String client = clientOf(request, evidence.ledger());
-                if (request.command().request() instanceof Request.CountDownWithLifetime down
+                if (request.command().request() instanceof Request.CountDown down
                         && down.by() > 0) {
                     count(counts, new Change(client, down.name().value(), 0)).logged++;
-                } else if (request.command().request()
-                        instanceof Request.ResizeWithLifetime resize) {
+                } else if (request.command().request() instanceof Request.ResizeSemaphore resize) {
                     String name = resize.name().value();
                     count(counts, new Change(client, name, resize.permits())).logged++;
                 }

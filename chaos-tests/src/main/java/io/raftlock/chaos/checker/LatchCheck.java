@@ -45,7 +45,7 @@ final class LatchCheck extends Check {
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Integer> read = new HashMap<>();
         for (NumberedCommand request : ledger.requests()) {
-            if (request.command().request() instanceof Request.CountDownWithLifetime down) {
+            if (request.command().request() instanceof Request.CountDown down) {
                 (down.by() > 0 ? counts : read).putIfAbsent(down.name().value(), down.count());
             }
         }

@@ -5,7 +5,7 @@ import io.raftlock.chaos.history.Event.MemberChange;
 import io.raftlock.chaos.history.Event.Membership;
 import io.raftlock.chaos.history.Event.Stage;
 import io.raftlock.chaos.history.RunHistory;
-import io.raftlock.server.ExitCode;
+import io.raftlock.cli.ExitCode;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -5,7 +5,6 @@ import io.raftlock.chaos.node.NodeSettings;
 import io.raftlock.chaos.security.Security;
 import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.protocol.Login;
-import io.raftlock.protocol.ProtocolLimits;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -22,22 +21,11 @@ final class Nodes {
 
     private final List<String> addresses;
     private final Security security;
-    private final int version;
 
     /** Takes the client addresses of the nodes, as host:port. */
     Nodes(List<String> endpoints, Security security) {
-        this(endpoints, security, ProtocolLimits.VERSION);
-    }
-
-    private Nodes(List<String> endpoints, Security security, int version) {
         addresses = List.copyOf(endpoints);
         this.security = security;
-        this.version = version;
-    }
-
-    /** Returns the same nodes, to which connections speak the newest version of the protocol. */
-    Nodes withNewestVersion() {
-        return new Nodes(addresses, security, ProtocolLimits.NEWEST_VERSION);
     }
 
     /** Returns what an administrator sends with each request. A user has rights instead. */
@@ -62,12 +50,12 @@ final class Nodes {
     }
 
     /**
-     * Opens a connection and negotiates the protocol version.
+     * Opens a connection of the plain protocol.
      *
      * @throws IOException if this does not succeed within about a second
      */
     NodeConnection connect(String node) throws IOException {
-        return security.connect(node, CONNECT_BOUND, version);
+        return security.connect(node, CONNECT_BOUND);
     }
 
     /**

@@ -32,7 +32,7 @@ final class Operator implements Workload {
 
     Operator(Actor actor, Nodes nodes) {
         this.actor = actor;
-        leader = new LeaderConnection(nodes.withNewestVersion(), actor.random());
+        leader = new LeaderConnection(nodes, actor.random());
         secret = nodes.adminSecret();
     }
 

@@ -254,8 +254,8 @@ final class Replay {
     private boolean endsExpired(Command.Numbered command, Outcome outcome) {
         return holds.isFormat6()
                 && (command.request() instanceof Request.Acquire
-                        || command.request() instanceof Request.ResizeWithLifetime
-                        || command.request() instanceof Request.CountDownWithLifetime
+                        || command.request() instanceof Request.ResizeSemaphore
+                        || command.request() instanceof Request.CountDown
                         || command.request() instanceof Request.Delete
                         || command.request() instanceof Request.Transact)
                 && !(outcome instanceof Outcome.Refused refused
@@ -308,11 +308,11 @@ final class Replay {
             } else if (outcome.equals(new Outcome.Refused(ErrorCode.NOT_HOLDER))) {
                 holds.notReleased(release, position);
             }
-        } else if (command.request() instanceof Request.ResizeWithLifetime resize) {
+        } else if (command.request() instanceof Request.ResizeSemaphore resize) {
             if (outcome instanceof Outcome.Done) {
                 stored.resized(resize, position);
             }
-        } else if (command.request() instanceof Request.CountDownWithLifetime down) {
+        } else if (command.request() instanceof Request.CountDown down) {
             if (outcome instanceof Outcome.Counted counted) {
                 stored.countedDown(down, counted.remaining(), position);
             }

@@ -49,7 +49,7 @@ public final class Sharing {
     }
 
     /** Counts a latch down, and returns what remains of its count. Reading it stores nothing. */
-    int countDown(Request.CountDownWithLifetime down, long position) {
+    int countDown(Request.CountDown down, long position) {
         String latch = down.name().value();
         int before = remaining.getOrDefault(latch, down.count());
         int left = Math.max(0, before - down.by());

@@ -64,7 +64,7 @@ final class StoredTracker {
         }
     }
 
-    void resized(Request.ResizeWithLifetime resize, long position) {
+    void resized(Request.ResizeSemaphore resize, long position) {
         resized.add(resize.name());
         inherited.remove(resize.name());
         setLifetime(resizeEnds, resize.name(), resize.lifetimeMillis());
@@ -91,7 +91,7 @@ final class StoredTracker {
      *
      * @param remaining of its count, according to the state machine
      */
-    void countedDown(Request.CountDownWithLifetime down, int remaining, long position) {
+    void countedDown(Request.CountDown down, int remaining, long position) {
         int left = sharing.countDown(down, position);
         if (left != remaining) {
             holds.anomaly(

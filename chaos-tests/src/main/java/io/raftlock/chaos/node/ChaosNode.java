@@ -5,12 +5,12 @@ import io.raftlock.chaos.history.Event;
 import io.raftlock.chaos.host.DataFolder;
 import io.raftlock.chaos.net.Host;
 import io.raftlock.chaos.net.Network;
+import io.raftlock.cli.ExitCode;
 import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.cluster.NodeYaml;
 import io.raftlock.harness.host.ProgramFailedException;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
-import io.raftlock.server.ExitCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,7 +12,6 @@ import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.HistoryGap;
 import io.raftlock.protocol.HistoryQuery;
 import io.raftlock.protocol.HoldRecord;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -53,10 +52,7 @@ public final class HistoryProbe {
         String secret = security.tls() == null ? "" : NodeSettings.ADMIN_SECRET;
         for (String node : args) {
             try (NodeConnection connection =
-                    security.connect(
-                            node + ":" + Network.CLIENT_PORT,
-                            BOUND,
-                            ProtocolLimits.NEWEST_VERSION)) {
+                    security.connect(node + ":" + Network.CLIENT_PORT, BOUND)) {
                 read(node, connection, secret);
             }
         }

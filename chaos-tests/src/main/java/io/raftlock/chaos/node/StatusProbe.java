@@ -6,7 +6,6 @@ import io.raftlock.chaos.net.Network;
 import io.raftlock.chaos.security.Security;
 import io.raftlock.harness.cluster.NodeConnection;
 import io.raftlock.harness.host.Daemons;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -83,9 +82,7 @@ public final class StatusProbe {
     private NodeConnection connected() throws IOException {
         NodeConnection open = connection;
         if (open == null) {
-            open =
-                    SECURITY.connect(
-                            node + ":" + Network.CLIENT_PORT, BOUND, ProtocolLimits.VERSION);
+            open = SECURITY.connect(node + ":" + Network.CLIENT_PORT, BOUND);
             connection = open;
         }
         return open;

@@ -57,13 +57,6 @@ final class Clients {
                 .toList();
     }
 
-    /** Draws the programs of a run that begins with nodes of 0.3.0, which refuse Redisson. */
-    static List<String> drawWithoutRedisson(long seed) {
-        return draw(seed).stream()
-                .filter(name -> !name.equals(WorkloadKind.REDISSON.name()))
-                .toList();
-    }
-
     /** Returns a load that leaves enough CPU time for nodes to restart and to hold elections. */
     static int loadPercentFor(int processors, int nodes) {
         return Math.min(Schedule.FULL_LOAD, LOAD_PERCENT_AT_ONE_CORE_PER_NODE * processors / nodes);

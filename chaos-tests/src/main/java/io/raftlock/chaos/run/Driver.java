@@ -9,7 +9,6 @@ import io.raftlock.chaos.node.ChaosNode;
 import io.raftlock.chaos.report.Progress;
 import io.raftlock.chaos.schedule.Schedule;
 import io.raftlock.chaos.schedule.Step;
-import io.raftlock.harness.cluster.Distribution;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
@@ -113,9 +112,7 @@ final class Driver {
         begin(Phase.FINAL);
         letGo();
         sweep();
-        if (Distribution.find().hasLockHistory()) {
-            readLockHistories();
-        }
+        readLockHistories();
         begin(Phase.STOP);
         stopNodes();
         progress.end();

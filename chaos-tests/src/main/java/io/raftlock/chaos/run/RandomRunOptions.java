@@ -85,7 +85,7 @@ final class RandomRunOptions {
             names = "--upgrade-from",
             paramLabel = "COMMIT",
             description =
-                    "Begin with nodes of this commit (0.3.0 or later) or of a directory as for --server, and upgrade them one by one under the faults.")
+                    "Begin with nodes of this commit (0.5.0 or later) or of a directory as for --server, and upgrade them one by one under the faults.")
     private @Nullable Path upgradeFrom;
 
     /**
@@ -174,12 +174,7 @@ final class RandomRunOptions {
     }
 
     private List<String> drawClients(long from) {
-        if (server != null) {
-            return Clients.drawForOtherBuild(from);
-        }
-        return upgradeFrom == null || release(upgradeFrom).servesRedisson()
-                ? Clients.draw(from)
-                : Clients.drawWithoutRedisson(from);
+        return server == null ? Clients.draw(from) : Clients.drawForOtherBuild(from);
     }
 
     /** Returns the release that the schedule upgrades from, or null if it has no upgrade. */

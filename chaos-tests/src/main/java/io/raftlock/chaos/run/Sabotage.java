@@ -86,15 +86,15 @@ public final class Sabotage {
                             List.of(
                                     new SourceChange(
                                             "redis/Upstream",
-                                            "retry(call, NO_LEADER);",
-                                            "if (call.kind == Kind.WRITE) { unanswered.remove(call.number); call.number = 0; } retry(call, NO_LEADER);"))),
+                                            "if (number == 0) {",
+                                            "if (kind == Kind.WRITE) { unanswered.remove(number); number = 0; } if (number == 0) {"))),
                     Map.entry(
                             "AN_UNKNOWN_OUTCOME_IS_REPORTED_AS_AN_ERROR",
                             List.of(
                                     new SourceChange(
                                             "redis/Upstream",
-                                            "isUnknown ? new UnknownOutcome() : why",
-                                            "why"))),
+                                            "? new UnknownOutcome() : why",
+                                            "? why : why"))),
                     Map.entry(
                             "A_FORCED_RELEASE_IGNORES_ITS_TOKEN",
                             List.of(

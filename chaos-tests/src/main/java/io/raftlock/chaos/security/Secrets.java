@@ -1,7 +1,7 @@
 package io.raftlock.chaos.security;
 
 import io.raftlock.chaos.net.Host;
-import io.raftlock.server.tls.TrialAuthority;
+import io.raftlock.cli.CertificateAuthority;
 import io.raftlock.tls.Identity;
 
 import java.io.IOException;
@@ -21,7 +21,8 @@ public final class Secrets {
     private final Path folder;
     private final Instant from = Instant.now().minus(VALIDITY);
     private final Instant until = Instant.now().plus(VALIDITY);
-    private final TrialAuthority authority = TrialAuthority.create(from, until);
+    private final CertificateAuthority authority =
+            CertificateAuthority.create(CertificateAuthority.COMMON_NAME, from, until);
 
     private Secrets(Path folder) {
         this.folder = folder;
@@ -32,7 +33,7 @@ public final class Secrets {
         Secrets secrets = new Secrets(Files.createDirectories(folder).toAbsolutePath());
         Files.writeString(
                 folder.resolve(Security.CA),
-                TrialAuthority.certificatePem(secrets.authority.own()));
+                CertificateAuthority.certificatePem(secrets.authority.own()));
         for (String node : nodes) {
             secrets.write(
                     node, secrets.authority.node(node, List.of(node), secrets.from, secrets.until));
@@ -53,8 +54,9 @@ public final class Secrets {
     private void write(String name, Identity identity) throws IOException {
         Files.writeString(
                 folder.resolve(name + Security.CERTIFICATE),
-                TrialAuthority.certificatePem(identity));
-        Files.writeString(folder.resolve(name + Security.KEY), TrialAuthority.keyPem(identity));
+                CertificateAuthority.certificatePem(identity));
+        Files.writeString(
+                folder.resolve(name + Security.KEY), CertificateAuthority.keyPem(identity));
     }
 
     /** Returns the line of a node's configuration that turns TLS on. */

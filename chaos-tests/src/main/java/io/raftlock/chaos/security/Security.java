@@ -152,16 +152,11 @@ public final class Security {
                 : builder.tls(options).credentials(new Credentials(login.user(), login.secret()));
     }
 
-    /**
-     * Opens a connection of the plain protocol.
-     *
-     * @param version the highest one to offer; a user with a secret offers the newest, as the first
-     *     has no login
-     */
-    public NodeConnection connect(String endpoint, Duration bound, int version) throws IOException {
-        int offered = login == null ? version : ProtocolLimits.NEWEST_VERSION;
+    /** Opens a connection of the plain protocol. */
+    public NodeConnection connect(String endpoint, Duration bound) throws IOException {
+        int version = ProtocolLimits.NEWEST_VERSION;
         return NodeConnection.open(
-                endpoint, bound, new Request.Hello(ProtocolLimits.VERSION, offered, login), tls);
+                endpoint, bound, new Request.Hello(version, version, login), tls);
     }
 
     /** Opens a socket, and completes the TLS handshake if the run has TLS. */

@@ -12,7 +12,6 @@ import io.raftlock.harness.host.Unchecked;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Login;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
@@ -126,7 +125,7 @@ public final class UserSetup {
             awaitHandshake(node, Network.REDIS_PORT);
         }
         try {
-            Security.NONE.connect(endpoint(node), CONNECT_BOUND, ProtocolLimits.VERSION).close();
+            Security.NONE.connect(endpoint(node), CONNECT_BOUND).close();
         } catch (IOException refused) {
             return;
         }

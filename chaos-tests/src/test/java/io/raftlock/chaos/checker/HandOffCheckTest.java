@@ -103,14 +103,14 @@ class HandOffCheckTest {
         LockRequest lock = new LockRequest(new LockName("x"), OWNER, 0, "");
         List<Command> entry = new ArrayList<>();
         entry.add(
-                new Command.Numbered(
+                Command.of(
                         new Request.Acquire(
                                 run.session("a"),
                                 OWNER,
                                 0,
                                 true,
-                                lock.withCaching(true, List.of())),
-                        ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1)));
+                                lock.withCaching(true, List.of()),
+                                ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1))));
         if (isAwaited) {
             entry.add(Command.of(new Request.Acquire(run.session("b"), OWNER, 0, true, lock)));
         }

@@ -33,7 +33,7 @@ final class LyingNode implements AutoCloseable {
 
     private Response honest(Request request) {
         return request instanceof Request.Hello
-                ? new Response.Welcome(1, "n1")
+                ? new Response.Welcome(6, "n1")
                 : Unchecked.get(() -> connection.call(request));
     }
 

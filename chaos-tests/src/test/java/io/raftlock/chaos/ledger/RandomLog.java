@@ -85,7 +85,7 @@ public final class RandomLog {
                                     session, number, 0, number - 1 - random.nextInt(9)));
             case 14, 15 ->
                     Command.of(
-                            new Request.ResizeWithLifetime(
+                            new Request.ResizeSemaphore(
                                     session,
                                     number,
                                     0,
@@ -94,7 +94,7 @@ public final class RandomLog {
                                     lifetime()));
             case 16 ->
                     Command.of(
-                            new Request.CountDownWithLifetime(
+                            new Request.CountDown(
                                     session,
                                     number,
                                     0,

@@ -60,7 +60,7 @@ class SharingTest {
         assertThat(sharing.countDown(down(1), 30)).isEqualTo(2);
     }
 
-    private static Request.CountDownWithLifetime down(int by) {
-        return new Request.CountDownWithLifetime(SESSION, 1, 0, K, 3, by, 0);
+    private static Request.CountDown down(int by) {
+        return new Request.CountDown(SESSION, 1, 0, K, 3, by, 0);
     }
 }

@@ -71,6 +71,7 @@ class EmbeddedClusterIT {
         List<String> arguments = new ArrayList<>(members);
         arguments.add("--raft-lock.embedded.node-id=n" + node);
         arguments.add("--raft-lock.embedded.data-dir=" + directory(node));
+        arguments.add("--raft-lock.embedded.options.bootstrap=true");
         arguments.add("--management.health.raft-lock-node.enabled=true");
         arguments.add("--spring.datasource.url=" + database.url());
         return ServiceProcess.start(folder, arguments);

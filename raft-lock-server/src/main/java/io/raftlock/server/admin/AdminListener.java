@@ -9,6 +9,8 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
@@ -76,6 +78,12 @@ public final class AdminListener implements AutoCloseable {
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new AdminConnection(pages, rules));
+        new BufferMeter(
+                        BufferBudget.OF_PROCESS,
+                        channel,
+                        AdminConnection.CONNECTION_LOG,
+                        AdminConnection.MAX_BODY_BYTES)
+                .install(channel.pipeline(), /* readsPerTurn= */ 16);
     }
 
     /** Closes the port and all connections. */

@@ -139,7 +139,7 @@ final class Acquisition {
                             boolean hasEnded = keptAlive.gone().contains(number.value());
                             boolean isRetryExpected =
                                     call.disconnected().isDone() || (keepsPlaceInQueue && !isHeld);
-                            if (!gateway.leaderExpiresAcquires() || hasEnded || !isRetryExpected) {
+                            if (hasEnded || !isRetryExpected) {
                                 return settleAndConfirm(isHeld);
                             }
                             // A caller that gets STILL_WAITING has been promised its place.
@@ -223,16 +223,7 @@ final class Acquisition {
                         number.spare(),
                         number.answeredUpTo(),
                         isGranted ? NO_ACQUIRE : number.value()))
-                .exceptionally(
-                        failure -> {
-                            ApiError error = ApiError.of(failure);
-                            if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
-                                throw error;
-                            }
-                            // The request id is too old to be retried, so no attempt can cancel the
-                            // acquire now.
-                            return new Response.Done();
-                        });
+                .exceptionally(ApiError::doneIfTooOld);
     }
 
     private ObjectNode outcome(Response.KeptAlive keptAlive) {

@@ -24,7 +24,7 @@ final class ApiError extends RuntimeException {
         STILL_WAITING(409),
         TOO_LARGE(413),
         NOT_JSON(415),
-        NOT_LEADER(421),
+
         INTERNAL(500),
         NO_LEADER(503),
         OUTCOME_UNKNOWN(504);
@@ -144,5 +144,17 @@ final class ApiError extends RuntimeException {
 
     String code() {
         return code.name();
+    }
+
+    /**
+     * Counts a cancel as done if its request id is too old to be retried: no attempt can cancel the
+     * acquire now, and an acquire that arrived late would be refused too. Rethrows other failures.
+     */
+    static Response doneIfTooOld(Throwable failure) {
+        ApiError error = of(failure);
+        if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
+            throw error;
+        }
+        return new Response.Done();
     }
 }

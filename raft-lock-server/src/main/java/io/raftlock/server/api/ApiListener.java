@@ -6,12 +6,16 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.ConfigKeys;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.Links;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.BufferMeter;
+import io.raftlock.server.wire.ConnectionLog;
 import io.raftlock.server.wire.HttpRules;
 import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
@@ -27,14 +31,14 @@ import java.util.List;
  * Listens on the port of the HTTP API and the console. A single thread owns all of the API's state.
  */
 public final class ApiListener implements AutoCloseable {
+    private static final ConnectionLog CLOSE_LOG = new ConnectionLog("API port");
     private static final int MAX_CONNECTIONS = 1_024;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
     private final EventLoopGroup loops = Sockets.loops(1, "api-io");
     private final @Nullable TlsPort tls;
     private final Connections connections;
-    private final LargeBodies largeBodies = new LargeBodies();
-    private final Connector connector;
+
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final Routes routes;
 
@@ -43,17 +47,17 @@ public final class ApiListener implements AutoCloseable {
      *
      * @param tls the node's TLS configuration, or null for plaintext
      */
-    public ApiListener(ServerConfig config, ApiNode node, @Nullable NodeTls tls) {
+    public ApiListener(NodeConfig config, ApiNode node, @Nullable NodeTls tls) {
         this.tls = tls == null ? null : tls.apiPort();
-        int maxConnections = Math.min(MAX_CONNECTIONS, config.limits().connections());
+        int maxConnections = Math.min(MAX_CONNECTIONS, config.get(ConfigKeys.CONNECTIONS));
         connections = new Connections(maxConnections);
         EventLoop loop = loops.next();
-        connector = new Connector(loop, node.gateway(), tls == null ? null : tls.anonymousLinks());
-        // Limit this node's connections to the leader, so that all gateways together leave room for
-        // the leader's other clients.
-        int maxLinks =
-                Math.max(1, config.limits().connections() / (ProtocolLimits.MAX_MEMBERS + 1));
-        Gateway gateway = new Gateway(connector, new Links(node.gateway(), connector, maxLinks));
+        Connector connector = new Connector(loop, node.gateway());
+        Gateway gateway =
+                new Gateway(
+                        connector,
+                        connector::knows,
+                        Links.maxFor(config.get(ConfigKeys.CONNECTIONS)));
         endpoints.addAll(new SessionEndpoints(gateway).all());
         // Waiting acquires may use only three quarters of the connections, so that holders can
         // still connect to release their locks.
@@ -91,8 +95,10 @@ public final class ApiListener implements AutoCloseable {
                         tlsOrPlaintextHandler,
                         new HttpServerCodec(),
                         rules,
-                        new BoundedBody(largeBodies),
+                        new BoundedBody(),
                         connection);
+        new BufferMeter(BufferBudget.OF_PROCESS, channel, CLOSE_LOG, BoundedBody.MAX_BYTES)
+                .install(channel.pipeline(), /* readsPerTurn= */ 16);
     }
 
     List<Endpoint> endpoints() {

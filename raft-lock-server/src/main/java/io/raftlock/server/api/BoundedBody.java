@@ -3,9 +3,7 @@ package io.raftlock.server.api;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.FullHttpMessage;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -22,36 +20,13 @@ final class BoundedBody extends HttpObjectAggregator {
      */
     static final int MAX_BYTES = 384 * 1024;
 
-    private final LargeBodies largeBodies;
-
-    BoundedBody(LargeBodies largeBodies) {
+    BoundedBody() {
         super(MAX_BYTES, true);
-        this.largeBodies = largeBodies;
-    }
-
-    @Override
-    protected void aggregate(FullHttpMessage aggregated, HttpContent content) throws Exception {
-        super.aggregate(aggregated, content);
-        if (aggregated.content().readableBytes() > LargeBodies.THRESHOLD_BYTES) {
-            largeBodies.trackUpload(ctx().channel());
-        }
-    }
-
-    @Override
-    protected void finishAggregation(FullHttpMessage aggregated) throws Exception {
-        largeBodies.untrackUpload(ctx().channel());
-        super.finishAggregation(aggregated);
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
-        largeBodies.untrackUpload(ctx.channel());
-        super.channelInactive(ctx);
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-        largeBodies.untrackUpload(ctx.channel());
+
         FullHttpRequest failedRequest =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
         failedRequest.setDecoderResult(DecoderResult.failure(new TooLongHttpContentException()));

@@ -3,7 +3,8 @@ package io.raftlock.server.api;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.ConfigKeys;
+import io.raftlock.server.config.NodeConfig;
 
 import java.util.HashSet;
 import java.util.Locale;
@@ -17,11 +18,11 @@ final class BrowserGuard {
 
     private final Set<String> allowedHosts = new HashSet<>();
 
-    BrowserGuard(ServerConfig config) {
+    BrowserGuard(NodeConfig config) {
         allowedHosts.add("localhost");
-        allowedHosts.addAll(config.apiHosts());
+        allowedHosts.addAll(config.get(ConfigKeys.API_HOSTS));
         config.apiAddress().ifPresent(address -> allowedHosts.add(address.host()));
-        for (ServerConfig.Member member : config.members()) {
+        for (NodeConfig.Member member : config.members()) {
             allowedHosts.add(member.client().host());
             allowedHosts.add(member.raft().host());
         }

@@ -1,6 +1,5 @@
 package io.raftlock.server.api;
 
-import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -85,16 +84,7 @@ final class Cancellation {
         long answeredUpTo =
                 Math.min(acquire.answeredUpTo(), cancelRequestNumber(acquire).answeredUpTo());
         return sendCancel(acquire.spare(), answeredUpTo, acquire)
-                .exceptionally(
-                        failure -> {
-                            ApiError error = ApiError.of(failure);
-                            if (!error.is(ErrorCode.ALREADY_COMPLETED)) {
-                                throw error;
-                            }
-                            // The request id is too old to be retried, so an acquire that arrived
-                            // late would be refused too.
-                            return new Response.Done();
-                        });
+                .exceptionally(ApiError::doneIfTooOld);
     }
 
     /** Returns the number of the request that cancels the given acquire. */

@@ -3,9 +3,12 @@ package io.raftlock.server.api;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.gateway.GatewayPlatform;
+import io.raftlock.server.gateway.LeaderCall;
 import io.raftlock.server.gateway.Link;
+import io.raftlock.server.gateway.Links;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +16,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Sends requests to the leader on a caller's behalf, and retries across leader changes, so all
@@ -27,35 +33,36 @@ final class Gateway {
     /** How long a request is retried. An election may take about a second. */
     private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /**
-     * The initial backoff. It is short because a leader whose process has exited is replaced
-     * immediately.
-     */
-    private static final long FIRST_RETRY_MILLIS = 20;
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private static final long MAX_RETRY_MILLIS = 100;
-
-    /** The first protocol version whose leaders cancel acquires that are no longer polled. */
-    private static final int ACQUIRE_EXPIRY_VERSION = 3;
+    /** Requests share a link only if they have the same credentials and session. */
+    private record Key(HttpCaller caller, @Nullable SessionSecret secret) {}
 
     private final GatewayPlatform platform;
-    private final Links links;
+    private final Predicate<HttpCaller> isKnown;
+    private final Links<Key, HttpLink> links;
+
+    /** A quarter of the links is kept for other requests, so that holders can still release. */
+    private final int maxWaitingSessions;
 
     /**
      * The push listeners of each session, with the request number of the acquire that each awaits.
      */
     private final Map<SessionSecret, Map<Consumer<Response>, Long>> watchers = new HashMap<>();
 
-    private int leaderVersion;
-
-    Gateway(GatewayPlatform platform, Links links) {
+    /**
+     * Creates the gateway.
+     *
+     * @param isKnown whether this node knows the caller as a user
+     */
+    Gateway(GatewayPlatform platform, Predicate<HttpCaller> isKnown, int maxLinks) {
         this.platform = platform;
-        this.links = links;
+        this.isKnown = isKnown;
+        links = new Links<>(platform, maxLinks);
+        maxWaitingSessions = maxLinks - maxLinks / 4;
     }
 
-    /**
-     * Sends a request without first attaching a session to the link (the connection to the leader).
-     */
+    /** Sends a request that needs no attached session. */
     CompletableFuture<Response> ask(HttpCaller caller, Request request) {
         SessionSecret secret = null;
         if (request instanceof Request.OpenSession open) {
@@ -63,12 +70,35 @@ final class Gateway {
         } else if (request instanceof Request.CloseSession close) {
             secret = close.secret();
         }
-        return new Exchange(caller, secret, null, request).start();
+        return onLink(new Key(caller, secret), link -> link.ask(null, request));
     }
 
-    /** Attaches the session to a link if necessary, and sends the request on that link. */
+    /** Sends a request on a link that is attached to the session. */
     CompletableFuture<Response> ask(HttpCaller caller, SessionKey session, Request request) {
-        return new Exchange(caller, session.secret(), session, request).start();
+        Key key = new Key(caller, session.secret());
+        Function<HttpLink, CompletableFuture<Response>> send =
+                link -> link.ask(session.id(), request);
+        // Attach checks only the session's secret, so the leader first judges doubtful credentials.
+        return onLink(
+                key,
+                link ->
+                        link.isReady() || caller.login() == null || isKnown.test(caller)
+                                ? send.apply(link)
+                                : ask(caller, new Request.DescribeCaller(""))
+                                        .thenCompose(user -> onLink(key, send)));
+    }
+
+    private CompletableFuture<Response> onLink(
+            Key key, Function<HttpLink, CompletableFuture<Response>> send) {
+        return platform.await(() -> links.get(key, HttpLink::new), RETRY_TIMEOUT_NANOS)
+                .thenCompose(
+                        link ->
+                                send.apply(
+                                        link.orElseThrow(
+                                                () ->
+                                                        new ApiError(
+                                                                ErrorCode.BUSY,
+                                                                "this node is serving too many HTTP requests: try again, or use another node"))));
     }
 
     /** Renews the session and polls the state of the acquires with the given numbers. */
@@ -117,159 +147,139 @@ final class Gateway {
      * lock. Without a connection, the grant could not be pushed and would be noticed late.
      */
     boolean hasRoomToWait(SessionKey session) {
-        return watchers.containsKey(session.secret())
-                || watchers.size() < links.maxWaitingSessions();
-    }
-
-    private Consumer<Response> pushDispatcher(SessionSecret session) {
-        return push ->
-                List.copyOf(watchers.getOrDefault(session, Map.of()).keySet())
-                        .forEach(each -> each.accept(push));
-    }
-
-    /**
-     * Returns whether the leader that last responded cancels acquires that are no longer polled.
-     */
-    boolean leaderExpiresAcquires() {
-        return leaderVersion >= ACQUIRE_EXPIRY_VERSION;
+        return watchers.containsKey(session.secret()) || watchers.size() < maxWaitingSessions;
     }
 
     Future<?> schedule(Runnable task, long delayMillis) {
         return platform.schedule(task, delayMillis);
     }
 
-    /** One request and its retries. */
-    private final class Exchange {
-        private final HttpCaller caller;
-        private final @Nullable SessionSecret secret;
-        private final @Nullable SessionKey session;
-        private final Request request;
-        private final long beganNanos = platform.nanoTime();
-        private final CompletableFuture<Response> result = new CompletableFuture<>();
-        private boolean mayHaveTakenEffect;
-        private long retryMillis = FIRST_RETRY_MILLIS;
+    private static ApiError unauthenticated(Response.Refused refusal) {
+        return new ApiError(ApiError.Code.UNAUTHENTICATED, refusal.message());
+    }
 
-        Exchange(
-                HttpCaller caller,
-                @Nullable SessionSecret secret,
-                @Nullable SessionKey session,
-                Request request) {
-            this.caller = caller;
-            this.secret = secret;
-            this.session = session;
-            this.request = request;
+    private final class HttpLink extends Link {
+        private final Key key;
+        private @Nullable SessionId session;
+
+        HttpLink(Key key) {
+            super(platform, key.caller(), IDLE_TIMEOUT_NANOS);
+            this.key = key;
         }
 
-        CompletableFuture<Response> start() {
-            attempt();
-            return result;
-        }
-
-        private void attempt() {
-            if (platform.isStopping()) {
-                return;
+        CompletableFuture<Response> ask(@Nullable SessionId inSession, Request request) {
+            if (inSession != null && !inSession.equals(session)) {
+                session = inSession;
+                disconnect();
             }
-            try {
-                Link link = links.get(caller, secret, watchers::containsKey);
-                link.welcome().thenAccept(answer -> onHandshake(link, answer));
-            } catch (RuntimeException failure) {
-                retryOrFail(ApiError.of(failure));
+            Exchange exchange = new Exchange(request, inSession != null);
+            submit(exchange);
+            return exchange.result;
+        }
+
+        @Override
+        protected @Nullable Request opening() {
+            return session == null
+                    ? null
+                    : new Request.Attach(session, Objects.requireNonNull(key.secret()));
+        }
+
+        @Override
+        protected void refused(Response.Refused refusal, boolean isOfOpening) {
+            for (LeaderCall call : calls()) {
+                // A session can be closed although it cannot be attached.
+                if (call instanceof Exchange exchange && (!isOfOpening || exchange.needsSession)) {
+                    forget(exchange);
+                    exchange.fail(
+                            !isOfOpening && refusal.code() == ErrorCode.DENIED
+                                    ? unauthenticated(refusal)
+                                    : ApiError.of(refusal));
+                }
             }
+            session = null;
         }
 
-        private void onHandshake(Link link, Response answer) {
-            if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.DENIED) {
-                link.close();
-                retryOrFail(new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
-            } else if (answer instanceof Response.Unknown) {
-                link.close();
-                retryOrFail(links.leaderUnreachableError());
-            } else if (!(answer instanceof Response.Welcome)) {
-                discardLink(link, answer);
-            } else if (session == null) {
-                send(link);
-            } else {
-                link.onPush(pushDispatcher(session.secret()));
-                link.attach(session.id(), session.secret())
-                        .thenAccept(
-                                attachResponse -> {
-                                    if (attachResponse instanceof Response.Attached) {
-                                        send(link);
-                                    } else {
-                                        discardLink(link, attachResponse);
-                                    }
-                                });
+        @Override
+        protected void pushed(Response push) {
+            List.copyOf(watchers.getOrDefault(key.secret(), Map.of()).keySet())
+                    .forEach(watcher -> watcher.accept(push));
+        }
+
+        @Override
+        protected boolean isWaiting() {
+            return watchers.containsKey(key.secret());
+        }
+
+        /** A waiting acquire polls, so it also gets its grant on a later link. */
+        @Override
+        protected boolean isEvictable() {
+            return calls().isEmpty();
+        }
+
+        private ApiError errorOf(Response.Refused refusal) {
+            return refusal.code() == ErrorCode.DENIED
+                            && !(key.caller().isUser() && isKnown.test(key.caller()))
+                    ? unauthenticated(refusal)
+                    : ApiError.of(refusal);
+        }
+
+        private final class Exchange extends LeaderCall {
+            private final Request request;
+            private final boolean needsSession;
+            private final CompletableFuture<Response> result = new CompletableFuture<>();
+
+            Exchange(Request request, boolean needsSession) {
+                super(RETRY_TIMEOUT_NANOS, request instanceof Request.KeepAlive);
+                this.request = request;
+                this.needsSession = needsSession;
             }
-        }
 
-        private void discardLink(Link link, Response answer) {
-            link.close();
-            retryOrFail(
-                    answer instanceof Response.Refused refused
-                            ? ApiError.of(refused)
-                            : Links.noLeaderError());
-        }
-
-        private void send(Link link) {
-            link.ask(request)
-                    .thenAccept(
-                            answer -> {
-                                if (shouldCloseLink(answer) && link.isIdle()) {
-                                    link.close();
-                                }
-                                leaderVersion = link.version();
-                                onResponse(answer);
-                            });
-        }
-
-        /**
-         * Returns whether to close the link. A link is closed when its session has ended, because
-         * it would still count toward the caller's connection quota. It is also closed when a
-         * request without a session is refused, so that the next request reconnects and the leader
-         * checks the credentials again.
-         */
-        private boolean shouldCloseLink(Response answer) {
-            return answer instanceof Response.SessionClosed
-                    || (answer instanceof Response.Refused refused
-                            && (session == null || refused.code() == ErrorCode.SESSION_EXPIRED));
-        }
-
-        private void onResponse(Response answer) {
-            if (answer instanceof Response.Refused refused) {
-                onRefused(refused);
-            } else if (answer instanceof Response.NotLeader) {
-                retryOrFail(Links.noLeaderError());
-            } else if (answer instanceof Response.Unknown) {
-                mayHaveTakenEffect = !(request instanceof Request.Inspection);
-                retryOrFail(Links.noLeaderError());
-            } else {
-                result.complete(answer);
+            @Override
+            protected Request request() {
+                return request;
             }
-        }
 
-        private void onRefused(Response.Refused refused) {
-            if (refused.code() == ErrorCode.BUSY
-                    || refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
-                retryOrFail(ApiError.of(refused));
-            } else if (refused.code() == ErrorCode.DENIED && !caller.isUser()) {
-                result.completeExceptionally(
-                        new ApiError(ApiError.Code.UNAUTHENTICATED, refused.message()));
-            } else {
-                result.completeExceptionally(ApiError.of(refused));
+            @Override
+            protected void answered(Response response) {
+                forget(this);
+                if (response instanceof Response.SessionOpened opened) {
+                    session = opened.session();
+                }
+                if (endsConnection(response) && calls().isEmpty()) {
+                    session = null;
+                    disconnect();
+                }
+                if (response instanceof Response.Refused refusal) {
+                    result.completeExceptionally(errorOf(refusal));
+                } else {
+                    result.complete(response);
+                }
             }
-        }
 
-        /**
-         * Retries after a transient error until the timeout, and otherwise fails the request. The
-         * outcome is reported as unknown if an earlier attempt may have taken effect.
-         */
-        private void retryOrFail(ApiError error) {
-            boolean isTransient = error.is(ApiError.Code.NO_LEADER) || error.is(ErrorCode.BUSY);
-            if (isTransient && platform.nanoTime() - beganNanos < RETRY_TIMEOUT_NANOS) {
-                schedule(this::attempt, retryMillis);
-                retryMillis = Math.min(MAX_RETRY_MILLIS, retryMillis + retryMillis / 4);
-            } else {
-                result.completeExceptionally(mayHaveTakenEffect ? error.asUnknownOutcome() : error);
+            /** Without its session, a connection would still count toward the caller's quota. */
+            private boolean endsConnection(Response response) {
+                return response instanceof Response.SessionClosed
+                        || (response instanceof Response.Refused refusal
+                                && (!needsSession || refusal.code() == ErrorCode.SESSION_EXPIRED));
+            }
+
+            @Override
+            protected void timedOut(Response.@Nullable Refused busy) {
+                fail(
+                        busy == null
+                                ? new ApiError(
+                                        ApiError.Code.NO_LEADER,
+                                        NO_LEADER
+                                                + (key.caller().certificateName().isEmpty()
+                                                        ? ""
+                                                        : ", or a user name and secret while TLS is being enabled"))
+                                : ApiError.of(busy));
+            }
+
+            void fail(ApiError error) {
+                boolean isUnknown =
+                        mayHaveTakenEffect() && !(request instanceof Request.Inspection);
+                result.completeExceptionally(isUnknown ? error.asUnknownOutcome() : error);
             }
         }
     }

@@ -10,8 +10,6 @@ import io.raftlock.protocol.LockActivity;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.gateway.Connector;
-import io.raftlock.server.gateway.Link;
-import io.raftlock.server.wire.FileDescriptors;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -79,20 +77,11 @@ final class HistoryEndpoints {
         int maxHolds = request.most();
         CompletableFuture<Response.History> result = CompletableFuture.completedFuture(page);
         for (String address : HistoryPages.nodesToAsk(page)) {
-            // Skip the node if the caller uses a client certificate, which cannot be forwarded, or
-            // if no file descriptor can be spared.
-            if (caller.certificateName().isEmpty() && FileDescriptors.Use.GATEWAY.tryTake()) {
-                Link link = connector.toNode(address, caller);
-                CompletableFuture<Response> otherResponse =
-                        link.welcome()
-                                .thenCompose(welcome -> link.ask(request.forFollower()))
-                                .whenComplete((response, failure) -> link.close());
-                result =
-                        result.thenCombine(
-                                otherResponse,
-                                (mergedPage, otherPage) ->
-                                        HistoryPages.complete(mergedPage, otherPage, maxHolds));
-            }
+            result =
+                    result.thenCombine(
+                            connector.askMember(address, caller, request.forFollower()),
+                            (mergedPage, otherPage) ->
+                                    HistoryPages.complete(mergedPage, otherPage, maxHolds));
         }
         return result;
     }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.json.ClusterJson;
 import io.raftlock.protocol.Response;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.metrics.ClusterHealth;
 
@@ -22,11 +22,11 @@ final class NodeEndpoints {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final ServerConfig config;
+    private final NodeConfig config;
     private final ApiNode node;
     private final Executor loop;
 
-    NodeEndpoints(ServerConfig config, ApiNode node, Executor loop) {
+    NodeEndpoints(NodeConfig config, ApiNode node, Executor loop) {
         this.config = config;
         this.node = node;
         this.loop = loop;

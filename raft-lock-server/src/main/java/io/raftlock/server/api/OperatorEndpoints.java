@@ -5,14 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftlock.json.ClusterJson;
 import io.raftlock.json.LockJson;
 import io.raftlock.json.SessionJson;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.config.PrintableText;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * session.
  */
 final class OperatorEndpoints {
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.raftlock.audit");
+
     private static final int DEFAULT_PAGE_SIZE = 100;
     private static final int MAX_PAGE_SIZE = 1_000;
     private static final long MAX_REVOCATION_GRACE_MILLIS = 3_600_000;
@@ -140,29 +140,70 @@ final class OperatorEndpoints {
     private CompletableFuture<ObjectNode> forceRelease(Call call) {
         LockName name = call.fields().name();
         long token = call.fields().token();
-        long graceMillis = call.fields().number("graceMillis", 0, MAX_REVOCATION_GRACE_MILLIS, 0);
+        long graceMillis =
+                call.fields()
+                        .number(
+                                "graceMillis",
+                                0,
+                                MAX_REVOCATION_GRACE_MILLIS,
+                                Request.ForceRelease.UNTIL_HEARD);
         String reason = call.fields().text("reason", "");
+        SessionId session =
+                call.fields().has("sessionId")
+                        ? sessionId(call, "sessionId")
+                        : Request.ForceRelease.ANY_SESSION;
         Request.ForceRelease release =
                 new Request.ForceRelease(
-                        call.caller().adminSecret(), name, token, graceMillis, reason);
-        Request request =
-                call.fields().has("sessionId")
-                        ? new Request.ForceReleaseOfSession(release, sessionId(call, "sessionId"))
-                        : release;
-        return gateway.ask(call.caller(), request)
-                .thenApply(
+                        call.caller().adminSecret(), name, token, graceMillis, reason, session);
+        return gateway.ask(call.caller(), release)
+                // Before log format 9, the cluster cannot wait for the holder.
+                .exceptionallyCompose(
+                        failure ->
+                                graceMillis == Request.ForceRelease.UNTIL_HEARD
+                                                && ApiError.of(failure).is(ErrorCode.MALFORMED)
+                                        ? gateway.ask(call.caller(), release.withoutGrace())
+                                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(
                         done ->
-                                auditAndReply(
-                                        call,
-                                        "the forced release of "
-                                                + PrintableText.quoted(name.value())));
+                                ask(call, secret -> new Request.InspectLock(secret, name))
+                                        // The release has taken effect, even if this question
+                                        // fails.
+                                        .handle(
+                                                (lock, failure) ->
+                                                        Replies.object()
+                                                                .put(
+                                                                        "leftMillis",
+                                                                        failure == null
+                                                                                ? leftMillis(
+                                                                                        lock, token,
+                                                                                        session)
+                                                                                : null)));
+    }
+
+    /**
+     * Returns the time until the hold ends at the latest: 0 if it has ended, and null if it has no
+     * deadline or may be among the holders that the answer leaves out.
+     */
+    private static @Nullable Long leftMillis(Response answer, long token, SessionId session) {
+        if (!(answer instanceof Response.LockDetails lock)) {
+            return 0L;
+        }
+        for (LockParty holder : lock.holders()) {
+            if (holder.token() <= token
+                    && token <= holder.lastToken()
+                    && (session.equals(Request.ForceRelease.ANY_SESSION)
+                            || session.equals(holder.session()))) {
+                return LockJson.leftMillis(holder.untilMillis(), lock.clockMillis());
+            }
+        }
+        return lock.holderCount() > lock.holders().size() ? null : Long.valueOf(0);
     }
 
     private CompletableFuture<ObjectNode> endSession(Call call) {
         SessionId id = sessionId(call, "id");
         String reason = call.fields().text("reason", "");
         return ask(call, secret -> new Request.EndSession(secret, id, reason))
-                .thenApply(done -> auditAndReply(call, "the end of session " + id));
+                .thenApply(done -> Replies.object());
     }
 
     private static SessionId sessionId(Call call, String field) {
@@ -173,14 +214,5 @@ final class OperatorEndpoints {
                                 SESSION_ID,
                                 "the id of a session, as listed by /v1/sessions");
         return new SessionId(HexFormat.fromHexDigitsToLong(digits));
-    }
-
-    /**
-     * Writes the action and the caller's address to the audit log, and returns an empty response
-     * body. If another node is the leader, its audit log shows only this node's address.
-     */
-    private static ObjectNode auditAndReply(Call call, String action) {
-        AUDIT.info("{} was requested over HTTP from {}", action, call.caller().host());
-        return Replies.object();
     }
 }

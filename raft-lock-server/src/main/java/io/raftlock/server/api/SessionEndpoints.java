@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 final class SessionEndpoints {
     private static final long DEFAULT_TTL_MILLIS = 30_000;
 
+    private static final int LARGE_KEEP_ALIVE_BYTES = 64 << 10;
+    static final int MAX_LARGE_KEEP_ALIVES = 32;
     private static final Pattern SECRET = Pattern.compile("[0-9a-f]{32}");
 
     private final Gateway gateway;
@@ -86,10 +88,10 @@ final class SessionEndpoints {
                 call.fields().texts("holds", HttpNumbers.MAX_HOLDS_PER_KEEP_ALIVE);
         List<HoldKey> holds = encodedHolds.stream().map(HoldKey::parse).toList();
         SessionKey session = call.fields().session();
-        if (encodedHolds.stream().mapToInt(String::length).sum() <= LargeBodies.THRESHOLD_BYTES) {
+        if (encodedHolds.stream().mapToInt(String::length).sum() <= LARGE_KEEP_ALIVE_BYTES) {
             return keepAlive(call.caller(), session, holds);
         }
-        if (largeKeepAlives >= LargeBodies.MAX_AT_ONCE) {
+        if (largeKeepAlives >= MAX_LARGE_KEEP_ALIVES) {
             throw new ApiError(
                     ErrorCode.BUSY,
                     "this node is serving too many large keep-alives: try again, or use another node");

@@ -1,6 +1,5 @@
 package io.raftlock.server.backup;
 
-import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Membership;
@@ -88,18 +87,13 @@ public final class FirstState {
     }
 
     /**
-     * Returns the initial state, with the default restore grace period.
+     * Returns the initial state.
      *
      * @param copy the last known state of the lost cluster
      * @param epochBase see {@link #epochBase}
      * @param index the applied index of the new state
      */
-    public static Snapshot of(Snapshot copy, long epochBase, long index, Membership members) {
-        return of(copy, epochBase, index, Formats.NEWEST, members, graceMillis(copy));
-    }
-
-    /** Returns the initial state, with the given log format and restore grace period. */
-    static Snapshot of(
+    public static Snapshot of(
             Snapshot copy,
             long epochBase,
             long index,
@@ -122,7 +116,8 @@ public final class FirstState {
                 sessionlessState.reservations(epochBase),
                 Deferred.NONE,
                 copy.keyLimits(),
-                /* receipts= */ List.of());
+                /* receipts= */ List.of(),
+                format >= Snapshot.SAFE_DEFAULTS_FORMAT ? copy.longestKnownLeaseMillis() : 0);
     }
 
     /**
@@ -147,5 +142,14 @@ public final class FirstState {
                                 MIN_RESTORE_GRACE_MILLIS,
                                 Math.max(remainingGraceMillis, redisGraceMillis)),
                         Math::max);
+    }
+
+    /**
+     * Returns the longest session TTL, reservation or Redis key expiry that the lost cluster is
+     * known to have granted. It may have granted another like it after the copy was made. The
+     * default grace period does not wait for that, because a reservation can last for years.
+     */
+    public static long longestGrantedMillis(Snapshot copy) {
+        return Math.max(copy.longestKnownLeaseMillis(), copy.keyLimits().longestMillis());
     }
 }

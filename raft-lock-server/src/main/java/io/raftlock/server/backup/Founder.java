@@ -1,7 +1,6 @@
 package io.raftlock.server.backup;
 
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
@@ -29,11 +28,11 @@ import java.util.Optional;
  * empty data directories. The node cannot start while this object is open.
  */
 public final class Founder implements AutoCloseable {
-    private final ServerConfig config;
+    private final NodeConfig config;
     private final OfflineDirectory directory;
     private final int formatLimit;
 
-    private Founder(ServerConfig config, int formatLimit, OfflineDirectory directory) {
+    private Founder(NodeConfig config, int formatLimit, OfflineDirectory directory) {
         this.formatLimit = formatLimit;
         this.config = config;
         this.directory = directory;
@@ -44,17 +43,11 @@ public final class Founder implements AutoCloseable {
      *
      * @throws NodeStartException if the node is running, or the directory belongs to another node
      */
-    public static Founder open(ServerConfig config) throws NodeStartException {
-        return open(NodeConfig.of(config));
-    }
-
-    /** Like {@link #open(ServerConfig)}, but respects the node's limit on the log format. */
-    public static Founder open(NodeConfig node) throws NodeStartException {
-        ServerConfig config = node.server();
+    public static Founder open(NodeConfig config) throws NodeStartException {
         Engine.prepareStorage(config.dataDir());
         return new Founder(
                 config,
-                node.formatLimit(),
+                config.formatLimit(),
                 OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
@@ -175,7 +168,7 @@ public final class Founder implements AutoCloseable {
 
     private Membership membership(String diskId) {
         List<MembershipStep> addSteps = new ArrayList<>();
-        for (ServerConfig.Member member : config.members()) {
+        for (NodeConfig.Member member : config.members()) {
             if (!member.id().equals(config.nodeId())) {
                 addSteps.add(new MembershipStep.Add(memberRecord(member, "", addSteps.size() + 1)));
             }
@@ -189,7 +182,7 @@ public final class Founder implements AutoCloseable {
     }
 
     private static MemberRecord memberRecord(
-            ServerConfig.Member member, String diskId, int incarnation) {
+            NodeConfig.Member member, String diskId, int incarnation) {
         return new MemberRecord(
                 member.id(),
                 diskId,
@@ -198,7 +191,7 @@ public final class Founder implements AutoCloseable {
                 member.client().toString());
     }
 
-    private static Member member(ServerConfig.Member member) {
+    private static Member member(NodeConfig.Member member) {
         return new Member(
                 member.id(),
                 member.raft().host(),

@@ -26,13 +26,13 @@ public final class ConfigException extends RuntimeException {
     }
 
     /** Creates an exception about the file as a whole. */
-    static ConfigException of(Path file, String problem, @Nullable Throwable cause) {
-        return new ConfigException("", problem, file + ": " + problem, cause);
+    static ConfigException of(Path file, String problem) {
+        return new ConfigException("", problem, file + ": " + problem, null);
     }
 
     /** Creates an exception about a line of the file, rather than the value of a key. */
-    static ConfigException of(Path file, int line, String problem, @Nullable Throwable cause) {
-        return new ConfigException("", problem, file + ":" + line + ": " + problem, cause);
+    static ConfigException of(Path file, int line, String problem) {
+        return new ConfigException("", problem, file + ":" + line + ": " + problem, null);
     }
 
     /**

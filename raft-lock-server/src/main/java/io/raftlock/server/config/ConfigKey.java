@@ -126,13 +126,8 @@ public final class ConfigKey<T> {
 
     T parse(String text) {
         T value = parser.apply(text);
-        check(value);
-        return value;
-    }
-
-    /** Throws a {@link ConfigException} if the value is out of bounds. */
-    void check(T value) {
         boundsCheck.accept(value);
+        return value;
     }
 
     private static String format(Object value) {

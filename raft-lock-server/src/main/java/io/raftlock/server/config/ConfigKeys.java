@@ -15,7 +15,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.function.Function.identity;
 
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.io.HostPort;
+import io.raftlock.server.config.NodeConfig.Tls;
 import io.raftlock.server.format.Formats;
 
 import java.nio.file.Path;
@@ -26,17 +27,15 @@ import java.util.Optional;
 
 /**
  * Declares every configuration key, for the file, the environment and embedded nodes alike. To add
- * one, declare it with {@link #setting} and read it with {@link NodeConfig#get}. Internal, not
- * public API.
+ * one, declare it here and read it with {@link NodeConfig#get}. Internal, not public API.
  */
 public final class ConfigKeys {
-    private static final List<String> NAMES = new ArrayList<>();
-    private static final List<ConfigKey<?>> SETTINGS = new ArrayList<>();
+    private static final List<ConfigKey<?>> ALL = new ArrayList<>();
     private static final int MAX_MIB = 1 << 20;
 
     /**
      * The minimum value of {@code hold-format}, the setting that caps the log format during an
-     * upgrade. It is the oldest format that a restore can write.
+     * upgrade. Values below 8 count as 8; files written for earlier upgrades may still have them.
      */
     private static final int MIN_HOLD_FORMAT = 6;
 
@@ -53,9 +52,9 @@ public final class ConfigKeys {
             declare(required("members[].raft", ValueParsers::portableAddress, "host:port"));
     static final ConfigKey<HostPort> MEMBER_CLIENT =
             declare(required("members[].client", ValueParsers::portableAddress, "host:port"));
-    static final ConfigKey<Boolean> BOOTSTRAP = setting(flag("bootstrap", true));
+    static final ConfigKey<Boolean> BOOTSTRAP = declare(flag("bootstrap", false));
     static final ConfigKey<Integer> HOLD_FORMAT =
-            setting(
+            declare(
                     ConfigKey.of("hold-format", ValueParsers::number, Formats.NEWEST)
                             .where(
                                     format -> format >= MIN_HOLD_FORMAT && format <= Formats.NEWEST,
@@ -64,50 +63,49 @@ public final class ConfigKeys {
 
     // Elections. Above the maximum timeout, the gateways would give up during a failover.
     public static final ConfigKey<Duration> ELECTION_TIMEOUT =
-            setting(duration("election-timeout", ofMillis(800), ofMillis(300), ofSeconds(3)));
+            declare(duration("election-timeout", ofMillis(800), ofMillis(300), ofSeconds(3)));
 
     // Ports. The Raft and client addresses default to those in this node's member entry.
     static final ConfigKey<Optional<HostPort>> RAFT_ADDRESS = declare(address("raft-address"));
     static final ConfigKey<Optional<HostPort>> CLIENT_ADDRESS = declare(address("client-address"));
     static final ConfigKey<Optional<HostPort>> ADMIN_ADDRESS = declare(address("admin-address"));
     static final ConfigKey<Optional<HostPort>> API_ADDRESS = declare(address("api-address"));
-    static final ConfigKey<String> API_HOST =
-            declare(required("api-hosts[]", HostPort::parseHost, "a host name"));
+    public static final ConfigKey<List<String>> API_HOSTS =
+            declare(ConfigKey.list("api-hosts", HostPort::parseHost));
 
     // Redis
-    static final ConfigKey<Optional<HostPort>> REDIS_ADDRESS =
-            setting(address(RedisConfig.ADDRESS));
-    static final ConfigKey<Duration> REDIS_MAX_TTL =
-            setting(duration("redis.max-ttl", ofDays(1), ofSeconds(1), ofDays(1)));
-    static final ConfigKey<Boolean> REDIS_ALLOW_NO_EXPIRY =
-            setting(flag("redis.allow-no-expiry", false));
+    static final ConfigKey<Optional<HostPort>> REDIS_ADDRESS = declare(address("redis-address"));
+    public static final ConfigKey<Duration> REDIS_MAX_TTL =
+            declare(duration("redis.max-ttl", ofDays(1), ofSeconds(1), ofDays(1)));
+    public static final ConfigKey<Boolean> REDIS_ALLOW_NO_EXPIRY =
+            declare(flag("redis.allow-no-expiry", false));
     public static final ConfigKey<Integer> REDIS_DATABASES =
-            setting(number("redis.databases", 1, 1, 16));
+            declare(number("redis.databases", 1, 1, 16));
     static final ConfigKey<Optional<HostPort>> REDIS_ADVERTISED_ADDRESS =
-            setting(optional("redis.advertised-address", ValueParsers::portableAddress));
+            declare(optional("redis.advertised-address", ValueParsers::portableAddress));
 
     // Limits
-    static final ConfigKey<Duration> MIN_TTL = declare(ttl("session.min-ttl", ofSeconds(1)));
-    static final ConfigKey<Duration> MAX_TTL = declare(ttl("session.max-ttl", ofHours(1)));
-    static final ConfigKey<Integer> CONNECTIONS =
+    public static final ConfigKey<Duration> MIN_TTL = declare(ttl("session.min-ttl", ofSeconds(1)));
+    public static final ConfigKey<Duration> MAX_TTL = declare(ttl("session.max-ttl", ofHours(1)));
+    public static final ConfigKey<Integer> CONNECTIONS =
             declare(number("limits.connections", 10_000, 1, 100_000));
-    static final ConfigKey<Integer> OUTSTANDING_COMMANDS =
+    public static final ConfigKey<Integer> OUTSTANDING_COMMANDS =
             declare(number("limits.outstanding-commands", 16_384, 1, 65_536));
     static final ConfigKey<Integer> LOW_DISK_MIB =
             declare(number("limits.low-disk-mib", 256, 0, MAX_MIB));
-    static final ConfigKey<Integer> STATE_MIB = setting(number("limits.state-mib", 0, 0, MAX_MIB));
+    static final ConfigKey<Integer> STATE_MIB = declare(number("limits.state-mib", 0, 0, MAX_MIB));
 
     // Storage
-    static final ConfigKey<Duration> SNAPSHOT_INTERVAL =
+    public static final ConfigKey<Duration> SNAPSHOT_INTERVAL =
             declare(
                     duration("snapshot.interval", ofMinutes(5), ofSeconds(1), ofDays(1))
                             .where(interval -> interval.toMillis() % 1_000 == 0, "whole seconds"));
-    static final ConfigKey<Integer> SNAPSHOT_MARGIN =
+    public static final ConfigKey<Integer> SNAPSHOT_MARGIN =
             declare(number("snapshot.margin", 1_000, 0, 100_000_000));
     public static final ConfigKey<Duration> HISTORY_RETENTION =
-            setting(duration("history.retention", ofDays(7), ofMinutes(1), ofDays(365)));
+            declare(duration("history.retention", ofDays(7), ofMinutes(1), ofDays(365)));
     public static final ConfigKey<Integer> HISTORY_SIZE_MIB =
-            setting(
+            declare(
                     ConfigKey.of("history.size-mib", ValueParsers::number, 256)
                             .where(
                                     mib -> mib == 0 || (mib >= 16 && mib <= 4_096),
@@ -115,7 +113,7 @@ public final class ConfigKeys {
 
     // Metrics
     public static final ConfigKey<List<String>> IGNORED_PREFIXES =
-            setting(ConfigKey.list("metrics.ignored-prefixes", ValueParsers::namePrefix));
+            declare(ConfigKey.list("metrics.ignored-prefixes", ValueParsers::namePrefix));
 
     // Security. The PEM files are required only if there is a tls section.
     static final ConfigKey<Optional<AdminSecret>> ADMIN_SECRET =
@@ -132,8 +130,8 @@ public final class ConfigKeys {
                                     + " certificates"));
     static final ConfigKey<Tls.Mode> TLS_MODE =
             declare(ConfigKey.of("tls.mode", ValueParsers::tlsMode, Tls.Mode.REQUIRED));
-    static final ConfigKey<Boolean> EXTENDED_KEY_USAGE =
-            setting(flag("tls.require-extended-key-usage", true));
+    public static final ConfigKey<Boolean> EXTENDED_KEY_USAGE =
+            declare(flag("tls.require-extended-key-usage", true));
     static final ConfigKey<Boolean> INSECURE = declare(flag("insecure", false));
 
     // The process
@@ -142,26 +140,17 @@ public final class ConfigKeys {
 
     private ConfigKeys() {}
 
-    /** Returns the names of all keys. */
+    static List<ConfigKey<?>> all() {
+        return List.copyOf(ALL);
+    }
+
     static List<String> names() {
-        return List.copyOf(NAMES);
+        return ALL.stream().map(ConfigKey::name).toList();
     }
 
-    /** Returns the keys that can be read with {@link NodeConfig#get}. */
-    static List<ConfigKey<?>> settings() {
-        return List.copyOf(SETTINGS);
-    }
-
-    /** Registers a key's name, so that the key is accepted in a configuration. */
     private static <T> ConfigKey<T> declare(ConfigKey<T> key) {
-        NAMES.add(key.name());
+        ALL.add(key);
         return key;
-    }
-
-    /** Like {@link #declare}, and also makes the value available from {@link NodeConfig#get}. */
-    private static <T> ConfigKey<T> setting(ConfigKey<T> key) {
-        SETTINGS.add(key);
-        return declare(key);
     }
 
     private static ConfigKey<Optional<HostPort>> address(String name) {

@@ -30,7 +30,7 @@ public final class ConfigLoader {
         this.file = file;
         yaml = file == null ? null : new ConfigYaml(file);
         baseDirectory = file == null ? Path.of("") : file.toAbsolutePath().resolveSibling("");
-        variables = new ConfigVariables(environment, yaml == null ? null : yaml.toRawConfig());
+        variables = new ConfigVariables(environment, yaml == null ? null : yaml.config());
         ValueText expander = new ValueText(environment);
         expansion = (key, text) -> variables.sets(key) ? text : expander.expand(key, text);
     }
@@ -45,16 +45,12 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads and checks a configuration, as {@link #config} does.
+     * Reads and checks a node's configuration.
      *
      * @throws ConfigException if the file cannot be read or anything in it is wrong
      */
-    public static ServerConfig load(@Nullable Path file) {
-        return load(file, System::getenv);
-    }
-
-    static ServerConfig load(@Nullable Path file, UnaryOperator<@Nullable String> environment) {
-        return new ConfigLoader(file, environment).config();
+    public static NodeConfig load(@Nullable Path file) {
+        return of(file).node();
     }
 
     /**
@@ -63,7 +59,7 @@ public final class ConfigLoader {
      *
      * @throws ConfigException if the file cannot be read or its members are wrong
      */
-    public static List<ServerConfig.Member> loadMembers(@Nullable Path file) {
+    public static List<NodeConfig.Member> loadMembers(@Nullable Path file) {
         return of(file).read(ConfigValues::members);
     }
 
@@ -74,7 +70,7 @@ public final class ConfigLoader {
      */
     public static Optional<AdminSecret> loadAdminSecret(@Nullable Path file) {
         ConfigLoader loader = of(file);
-        loader.requireWholeSecret();
+        loader.requireWhole(ConfigKeys.ADMIN_SECRET.name());
         return loader.read(values -> values.get(ConfigKeys.ADMIN_SECRET));
     }
 
@@ -83,18 +79,8 @@ public final class ConfigLoader {
      *
      * @throws ConfigException if the file cannot be read or these settings are wrong
      */
-    public static Optional<ServerConfig.Tls> loadTls(@Nullable Path file) {
+    public static Optional<NodeConfig.Tls> loadTls(@Nullable Path file) {
         return of(file).read(ConfigValues::tls);
-    }
-
-    /**
-     * Like {@link #node}, but rejects settings that a {@link ServerConfig} cannot represent.
-     *
-     * @throws ConfigException if any value is wrong
-     */
-    public ServerConfig config() {
-        NodeConfig nodeConfig = node();
-        return read(values -> nodeConfig.toServerConfig());
     }
 
     /**
@@ -109,13 +95,13 @@ public final class ConfigLoader {
                     "missing, expected the node's configuration file, or the variables"
                             + " RAFT_LOCK_NODE_ID, RAFT_LOCK_DATA_DIR and RAFT_LOCK_MEMBERS");
         }
-        requireWholeSecret();
+        requireWhole("");
         return read(ConfigValues::node);
     }
 
-    private void requireWholeSecret() {
+    private void requireWhole(String key) {
         if (yaml != null) {
-            yaml.requireWholeSecret();
+            yaml.requireWhole(key);
         }
     }
 
@@ -133,14 +119,6 @@ public final class ConfigLoader {
         return variables.keys();
     }
 
-    /**
-     * Returns a warning for each value in the file that YAML misreads, because it is unquoted and
-     * starts like an alias, anchor or tag.
-     */
-    public List<String> misreadValues() {
-        return yaml == null ? List.of() : yaml.misreadValues();
-    }
-
     /** Returns a warning for each environment variable name that looks like a misspelled key. */
     public List<String> misspelt(Set<String> variableNames) {
         return variables.warnings(variableNames);
@@ -153,7 +131,7 @@ public final class ConfigLoader {
         List<String> sources = new ArrayList<>(variables.namesInSection(error.key()));
         if (!sources.isEmpty()) {
             // An error about a whole section, such as tls, can come from any of its keys.
-            if (yaml != null && yaml.toRawConfig().hasSection(error.key())) {
+            if (yaml != null && yaml.config().hasSection(error.key())) {
                 sources.add(String.valueOf(file));
             }
             return error.from(String.join(", ", sources));

@@ -21,20 +21,11 @@ public final class ConfigOptions {
     }
 
     /**
-     * Like {@link #readNode}, but rejects options that a {@link ServerConfig} cannot represent.
-     *
-     * @throws ConfigException naming the first key that is unknown, missing or has a wrong value
-     */
-    public static ServerConfig read(Map<String, String> options) {
-        return readNode(options).toServerConfig();
-    }
-
-    /**
      * Converts and checks all options.
      *
      * @throws ConfigException naming the first key that is unknown, missing or has a wrong value
      */
-    public static NodeConfig readNode(Map<String, String> options) {
+    public static NodeConfig read(Map<String, String> options) {
         ConfigOptions reader = new ConfigOptions(options);
         RawConfig rawConfig = reader.read();
         reader.rejectUnknownKeys();

@@ -1,19 +1,17 @@
 package io.raftlock.server.config;
 
+import io.raftlock.io.UserFile;
+
+import org.yaml.snakeyaml.reader.UnicodeReader;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.file.Path;
 
-/** Reads the text of a configuration file: UTF-8, or UTF-16 with a byte order mark. */
-final class ConfigText {
-    private static final long MAX_FILE_BYTES = 1 << 20;
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-
+/** Reads a text file that an operator has written: UTF-8, or UTF-16 with a byte order mark. */
+public final class ConfigText {
     private ConfigText() {}
 
     /**
@@ -21,38 +19,15 @@ final class ConfigText {
      *
      * @throws ConfigException if it is not text or cannot be read
      */
-    static String read(Path file) {
-        if (Files.isDirectory(file)) {
-            throw ConfigException.of(file, "is a directory, expected a YAML file", null);
-        }
-        try {
-            if (Files.size(file) > MAX_FILE_BYTES) {
-                throw ConfigException.of(file, "is larger than 1 MiB, expected a YAML file", null);
-            }
-            return decode(Files.readAllBytes(file));
-        } catch (NoSuchFileException missing) {
+    public static String read(Path file) {
+        byte[] bytes = UserFile.read(file, 1, problem -> ConfigException.of(file, problem));
+        try (Reader in = new UnicodeReader(new ByteArrayInputStream(bytes))) {
+            StringWriter text = new StringWriter();
+            in.transferTo(text);
+            return text.toString();
+        } catch (IOException notText) {
             throw ConfigException.of(
-                    file, "does not exist: give the path of a node's configuration", missing);
-        } catch (CharacterCodingException notText) {
-            throw ConfigException.of(file, "is not UTF-8 text, expected a YAML file", notText);
-        } catch (IOException unreadable) {
-            throw ConfigException.of(
-                    file,
-                    "cannot be read (%s): give the user that runs the node read access"
-                            .formatted(unreadable.getClass().getSimpleName()),
-                    unreadable);
+                    file, "is not UTF-8 text: save it as UTF-8, or check the path");
         }
-    }
-
-    private static String decode(byte[] bytes) throws CharacterCodingException {
-        String text = charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-    }
-
-    private static Charset charsetOf(byte[] bytes) {
-        int firstTwoBytes = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-        return firstTwoBytes == 0xFEFF || firstTwoBytes == 0xFFFE
-                ? StandardCharsets.UTF_16
-                : StandardCharsets.UTF_8;
     }
 }

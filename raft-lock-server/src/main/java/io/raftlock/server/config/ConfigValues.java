@@ -1,15 +1,9 @@
 package io.raftlock.server.config;
 
-import static java.util.stream.Collectors.toCollection;
-
-import io.raftlock.server.config.ServerConfig.Limits;
-import io.raftlock.server.config.ServerConfig.Member;
-import io.raftlock.server.config.ServerConfig.SessionTtls;
-import io.raftlock.server.config.ServerConfig.Snapshots;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Member;
+import io.raftlock.server.config.NodeConfig.Tls;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,18 +34,17 @@ final class ConfigValues {
     }
 
     NodeConfig node() {
-        ServerConfig server = server();
-        // The log level is validated but not kept: it applies to the process, not to the node.
-        get(ConfigKeys.LOG_LEVEL);
-        Map<String, Object> settings = new HashMap<>();
-        for (ConfigKey<?> key : ConfigKeys.settings()) {
+        Map<String, Object> values = new HashMap<>();
+        values.put(ConfigKeys.NODE_ID.name(), get(ConfigKeys.NODE_ID));
+        Path dataDir = baseDirectory.resolve(get(ConfigKeys.DATA_DIR));
+        for (ConfigKey<?> key : ConfigKeys.all()) {
             if (key.isList()) {
-                settings.put(key.name(), entries(key));
+                values.put(key.name(), entries(key));
             } else if (raw.text(key.name()) != null) {
-                settings.put(key.name(), get(key));
+                values.put(key.name(), get(key));
             }
         }
-        return new NodeConfig(server, settings);
+        return new NodeConfig(values, dataDir, members(), tls());
     }
 
     private List<?> entries(ConfigKey<?> listKey) {
@@ -59,36 +52,6 @@ final class ConfigValues {
                 .mapToObj(index -> (List<?>) get(listKey.at(index)))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private ServerConfig server() {
-        String nodeId = get(ConfigKeys.NODE_ID);
-        String cluster = get(ConfigKeys.CLUSTER);
-        Path dataDir = baseDirectory.resolve(get(ConfigKeys.DATA_DIR));
-        List<Member> members = members();
-        ServerConfig.checkMembership(nodeId, members);
-        Member self = ServerConfig.memberOf(nodeId, members);
-        return new ServerConfig(
-                nodeId,
-                cluster,
-                dataDir,
-                get(ConfigKeys.RAFT_ADDRESS).orElse(self.raft()),
-                get(ConfigKeys.CLIENT_ADDRESS).orElse(self.client()),
-                get(ConfigKeys.ADMIN_ADDRESS),
-                get(ConfigKeys.API_ADDRESS),
-                IntStream.range(0, raw.sizeOf("api-hosts"))
-                        .mapToObj(index -> get(ConfigKeys.API_HOST.at(index)))
-                        .toList(),
-                get(ConfigKeys.ADMIN_SECRET),
-                members,
-                new SessionTtls(get(ConfigKeys.MIN_TTL), get(ConfigKeys.MAX_TTL)),
-                new Limits(
-                        get(ConfigKeys.CONNECTIONS),
-                        get(ConfigKeys.OUTSTANDING_COMMANDS),
-                        get(ConfigKeys.LOW_DISK_MIB)),
-                new Snapshots(get(ConfigKeys.SNAPSHOT_INTERVAL), get(ConfigKeys.SNAPSHOT_MARGIN)),
-                tls(),
-                get(ConfigKeys.INSECURE));
     }
 
     Optional<Tls> tls() {
@@ -110,9 +73,7 @@ final class ConfigValues {
                     RawConfig.MEMBERS,
                     "missing, expected a list of all nodes with id, raft and client");
         }
-        return IntStream.range(0, count)
-                .mapToObj(this::member)
-                .collect(toCollection(ArrayList::new));
+        return IntStream.range(0, count).mapToObj(this::member).toList();
     }
 
     private Member member(int index) {

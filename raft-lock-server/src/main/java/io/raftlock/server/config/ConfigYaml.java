@@ -1,163 +1,234 @@
 package io.raftlock.server.config;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.Event.ID;
+import org.yaml.snakeyaml.events.ScalarEvent;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses the YAML of a configuration file, and describes its errors. */
+/**
+ * A configuration file, whose keys and their nesting are checked against {@link ConfigKeys}. Values
+ * stay as they are written, so that an id such as {@code 007} does not become a number.
+ */
 final class ConfigYaml {
-    private static final YAMLFactory YAML =
-            YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+    private static final Pattern NULL = Pattern.compile("~|null|Null|NULL");
+    private static final Pattern PLAIN_TAG = Pattern.compile("tag:yaml.org,2002:(str|int|bool)");
+    private static final Pattern ADDRESS_KEY = Pattern.compile(".*(-address|\\.raft|\\.client)");
+
+    /** Matches a comment that has no space after its sign, and so may be the rest of a value. */
+    private static final Pattern TIGHT_COMMENT = Pattern.compile("[ \\t]+#\\S");
 
     /** Matches a source line and the caret below it in an error message of the parser. */
     private static final Pattern SOURCE_EXCERPT = Pattern.compile(":\\R {4}.*\\R +\\^");
 
     private final Path file;
     private final String text;
-    private final KeyLocations locations;
+    private final Iterator<Event> events;
+    private final RawConfig config = new RawConfig();
+    private final Map<String, Integer> lines = new HashMap<>();
+    private final Set<String> shortened = new HashSet<>();
 
     /**
-     * Reads the file, and records the line of each key.
+     * Reads the file.
      *
-     * @throws ConfigException if the file cannot be read
+     * @throws ConfigException if it cannot be read, is malformed, or has no keys or an unknown one
      */
     ConfigYaml(Path file) {
         this.file = file;
         text = ConfigText.read(file);
-        locations = KeyLocations.of(text, YAML);
-    }
-
-    /**
-     * Parses the file into keys and their raw values.
-     *
-     * @throws ConfigException if the file has no keys, has an unknown key, or is malformed
-     */
-    RawConfig toRawConfig() {
-        if (text.lines().allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
-            throw emptyFileError();
-        }
+        events = new Yaml().parse(new StringReader(text)).iterator();
         try {
-            RawConfig config = parse(text);
-            rejectExplicitNulls(locations);
-            return config;
+            readDocument();
         } catch (ConfigException error) {
-            throw locate(error);
+            throw MissingSpace.in(file, text).orElse(locate(error));
+        } catch (YAMLException malformed) {
+            throw MissingSpace.in(file, text).orElse(describe(malformed));
+        }
+    }
+
+    RawConfig config() {
+        return config;
+    }
+
+    /**
+     * Throws a {@link ConfigException} if YAML drops what looks like a part of the key's value, or
+     * of any value if the key is empty.
+     */
+    void requireWhole(String key) {
+        for (String each : shortened) {
+            if (key.isEmpty() || each.equals(key)) {
+                throw locate(
+                        new ConfigException(
+                                each,
+                                "YAML would shorten this unquoted value, because it starts with *, & or ! or has a # after a space: put it in quotes, or remove that part to keep the value that the cluster has used"));
+            }
         }
     }
 
     /**
-     * Returns a warning for each value that YAML misreads, because it is unquoted and starts like
-     * an alias, anchor or tag. The warning omits the value, which may be a secret.
+     * Returns the error with this file, and the line of its key or else of the nearest ancestor.
      */
-    List<String> misreadValues() {
-        return locations.indicators().entrySet().stream()
-                .map(entry -> misreadWarning(entry.getKey(), entry.getValue()))
-                .toList();
+    ConfigException locate(ConfigException error) {
+        String key = error.key();
+        while (!key.isEmpty() && !lines.containsKey(key)) {
+            key =
+                    key.substring(
+                            0, Math.max(0, Math.max(key.lastIndexOf('.'), key.lastIndexOf('['))));
+        }
+        return error.key().isEmpty() ? error : error.in(file, lines.getOrDefault(key, 0));
     }
 
-    /** Throws a {@link ConfigException} if YAML would drop a part of the admin secret. */
-    void requireWholeSecret() {
-        String key = ConfigKeys.ADMIN_SECRET.name();
-        if (locations.isShortened(key)) {
-            throw locate(
-                    new ConfigException(
-                            key,
-                            "YAML would shorten this unquoted secret, because it starts with *, & or ! or has a # after a space: put it in quotes, or remove that part to keep the secret that the cluster has used"));
+    private void readDocument() {
+        events.next();
+        Event root = events.next().is(ID.StreamEnd) ? null : events.next();
+        if (root == null || isEmpty(root)) {
+            throw ConfigException.of(
+                    file, "has no keys, expected at least node-id, data-dir and members");
+        }
+        if (!root.is(ID.MappingStart)) {
+            throw ConfigException.of(file, lineOf(root), "expected nested keys");
+        }
+        readSection("");
+        events.next();
+        Event next = events.next();
+        if (!next.is(ID.StreamEnd)) {
+            throw ConfigException.of(file, lineOf(next), "found a second document, expected one");
         }
     }
 
-    private String misreadWarning(String key, char indicator) {
-        String droppedPart =
-                indicator == '*'
-                        ? "its leading *"
-                        : "its first word, which starts with " + indicator;
-        return ("%s:%d: %s: YAML reads this unquoted value without %s: put the value in quotes,"
-                        + " or remove that part to keep the value that is in use")
-                .formatted(file, locations.lineOf(key), key, droppedPart);
-    }
-
-    /** Returns the error annotated with this file and the line of the offending key. */
-    ConfigException locate(ConfigException error) {
-        return error.key().isEmpty() ? error : error.in(file, locations.lineOf(error.key()));
-    }
-
-    private static void rejectExplicitNulls(KeyLocations locations) {
-        for (String key : locations.nulls()) {
-            boolean isListEntry = key.endsWith("]");
-            if (!isListEntry) {
+    private void readSection(String prefix) {
+        List<String> fields =
+                declaredSuffixes(prefix).stream()
+                        .map(rest -> rest.replaceFirst("[.\\[].*", ""))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        for (Event name = events.next(); !name.is(ID.MappingEnd); name = events.next()) {
+            String field = name instanceof ScalarEvent scalar ? scalar.getValue() : "?";
+            String key = prefix + field;
+            boolean isRepeated = lines.put(key, lineOf(name)) != null;
+            if (!fields.contains(field)) {
+                throw new ConfigException(key, "unknown key, " + unknownKeyHint(field, fields));
+            }
+            if (isRepeated) {
+                throw new ConfigException(key, "found this key a second time, expected it once");
+            }
+            Event value = events.next();
+            if (isNull(value)) {
                 throw new ConfigException(
                         key, "found null, expected a value: set one, or remove the key");
             }
+            readValue(key, value);
         }
+    }
+
+    private void readValue(String key, Event value) {
+        boolean isList = !declaredSuffixes(key + "[]").isEmpty();
+        if (!isList && declaredSuffixes(key + ".").isEmpty()) {
+            readScalar(key, value);
+        } else if (isList && value.is(ID.SequenceStart)) {
+            for (Event entry = events.next(); !entry.is(ID.SequenceEnd); entry = events.next()) {
+                String entryKey = config.addEntry(key);
+                lines.put(entryKey, lineOf(entry));
+                readValue(entryKey, entry);
+            }
+        } else if (!isList && value.is(ID.MappingStart)) {
+            config.addSection(key);
+            readSection(key + ".");
+        } else if (!isEmpty(value)) {
+            throw new ConfigException(
+                    key,
+                    isList ? "expected a list, each entry after a dash" : "expected nested keys");
+        }
+    }
+
+    private void readScalar(String key, Event value) {
+        if (value instanceof ScalarEvent scalar) {
+            // A key without a value is unset, but a list entry without one is a mistake.
+            String nothing = key.endsWith("]") ? "" : null;
+            config.set(key, scalar.isPlain() && isEmpty(scalar) ? nothing : scalar.getValue());
+            if (scalar.getAnchor() != null
+                    || (scalar.getTag() != null && !PLAIN_TAG.matcher(scalar.getTag()).matches())
+                    || (key.equals(ConfigKeys.ADMIN_SECRET.name()) && goesOnInComment(scalar))) {
+                shortened.add(key);
+            }
+        } else if (value.is(ID.Alias)) {
+            shortened.add(key);
+        } else {
+            String hint =
+                    ADDRESS_KEY.matcher(key).matches()
+                            ? "; an IPv6 address must be quoted, as in \"[::1]:7101\""
+                            : "";
+            throw new ConfigException(
+                    key, "expected a single value, not a list or nested keys" + hint);
+        }
+    }
+
+    private boolean goesOnInComment(ScalarEvent scalar) {
+        int end = text.offsetByCodePoints(0, scalar.getEndMark().getIndex());
+        return scalar.isPlain()
+                && !scalar.getValue().startsWith("$")
+                && TIGHT_COMMENT.matcher(text).region(end, text.length()).lookingAt();
+    }
+
+    private static boolean isNull(Event value) {
+        return value instanceof ScalarEvent scalar
+                && scalar.isPlain()
+                && scalar.getTag() == null
+                && NULL.matcher(scalar.getValue()).matches();
+    }
+
+    private static boolean isEmpty(Event value) {
+        return isNull(value)
+                || (value instanceof ScalarEvent scalar && scalar.getValue().isBlank());
+    }
+
+    private static int lineOf(Event event) {
+        return event.getStartMark().getLine() + 1;
     }
 
     /**
-     * Parses the text. If that fails and a key lacks the space after its colon, reports the missing
-     * space instead of the original error.
+     * Returns the keys in {@link ConfigKeys} that start with the prefix, with the prefix removed.
+     * List indexes in the prefix, such as {@code [0]}, match {@code []}.
      */
-    private RawConfig parse(String yaml) {
-        try {
-            return parseStrictly(yaml);
-        } catch (ConfigException error) {
-            throw MissingSpace.in(yaml)
-                    .map(
-                            missing ->
-                                    ConfigException.of(
-                                            file, missing.line(), missing.problem(), error))
-                    .orElse(error);
+    private static List<String> declaredSuffixes(String prefix) {
+        String normalizedPrefix = prefix.replaceAll("\\[[0-9]+]", "[]");
+        return ConfigKeys.names().stream()
+                .filter(name -> name.startsWith(normalizedPrefix))
+                .map(name -> name.substring(normalizedPrefix.length()))
+                .toList();
+    }
+
+    private static String unknownKeyHint(String unknownKey, List<String> fields) {
+        String[] parts = unknownKey.split("\\.", 2);
+        return parts.length == 2 && fields.contains(parts[0])
+                ? "expected nested keys: write \"%s: {%s: VALUE}\"".formatted(parts[0], parts[1])
+                : "expected one of " + String.join(", ", fields);
+    }
+
+    /** Leaves out the source lines that the parser quotes, which may contain the admin secret. */
+    private ConfigException describe(YAMLException malformed) {
+        String problem = String.valueOf(malformed.getMessage()).strip();
+        if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
+            problem = "found an unquoted value that starts with *, & or !: put it in quotes";
         }
-    }
-
-    private RawConfig parseStrictly(String yaml) {
-        try (JsonParser parser = YAML.createParser(yaml)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw parser.hasCurrentToken() && YamlReader.isEmpty(parser)
-                        ? emptyFileError()
-                        : ConfigException.of(
-                                file,
-                                parser.currentTokenLocation().getLineNr(),
-                                "expected nested keys",
-                                null);
-            }
-            RawConfig config = YamlReader.read(parser);
-            if (parser.nextToken() != null) {
-                throw ConfigException.of(
-                        file,
-                        parser.currentTokenLocation().getLineNr(),
-                        "found a second document, expected one",
-                        null);
-            }
-            return config;
-        } catch (JsonProcessingException malformed) {
-            String problem = String.valueOf(malformed.getOriginalMessage());
-            if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
-                problem = "found an unquoted value that starts with *, & or !: put it in quotes";
-            }
-            // The parser quotes source lines, which may contain the admin secret. Remove them from
-            // the message, and do not attach the cause, whose message also contains them.
-            problem = String.join(";", SOURCE_EXCERPT.split(problem.strip(), 0));
-            throw ConfigException.of(file, lineOf(malformed), problem, null);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("reading from memory", unreadable);
-        }
-    }
-
-    private ConfigException emptyFileError() {
-        return ConfigException.of(
-                file, "has no keys, expected at least node-id, data-dir and members", null);
-    }
-
-    private static int lineOf(JsonProcessingException error) {
-        JsonLocation location = error.getLocation();
-        return location == null ? 0 : Math.max(0, location.getLineNr());
+        problem = String.join(";", SOURCE_EXCERPT.split(problem, 0));
+        Mark mark =
+                malformed instanceof MarkedYAMLException marked ? marked.getProblemMark() : null;
+        return mark == null
+                ? ConfigException.of(file, problem)
+                : ConfigException.of(file, mark.getLine() + 1, problem);
     }
 }

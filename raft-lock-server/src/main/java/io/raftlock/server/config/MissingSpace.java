@@ -1,5 +1,6 @@
 package io.raftlock.server.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
  * A key without a space after its colon. YAML does not recognize such a key, and reports a
  * misleading error on a later line.
  */
-record MissingSpace(int line, String key, String value) {
+final class MissingSpace {
     private static final String ANY_KEY_REGEX =
             ConfigKeys.names().stream()
                     .flatMap(name -> Stream.of(name.replace("[]", "").split("\\.", 0)))
@@ -21,22 +22,24 @@ record MissingSpace(int line, String key, String value) {
             Pattern.compile(
                     "(?:[\\p{Z}\\t-]*|[^#]*[{,]\\s*)(" + ANY_KEY_REGEX + "):([^\\s,}][^,}]*).*");
 
-    /** Finds the first missing space in a configuration that failed to parse. */
-    static Optional<MissingSpace> in(String yaml) {
+    private MissingSpace() {}
+
+    /** Describes the first missing space in a configuration that failed to parse. */
+    static Optional<ConfigException> in(Path file, String yaml) {
         List<String> lines = yaml.lines().toList();
         for (int index = 0; index < lines.size(); index++) {
             Matcher matcher = KEY_WITHOUT_SPACE.matcher(lines.get(index));
             if (matcher.matches()) {
+                String key = matcher.group(1);
+                String value = ValueText.redact(key, ValueText.strip(matcher.group(2)), "...");
                 return Optional.of(
-                        new MissingSpace(
-                                index + 1, matcher.group(1), ValueText.strip(matcher.group(2))));
+                        ConfigException.of(
+                                file,
+                                index + 1,
+                                "%1$s: found no space after the colon, expected \"%1$s: %2$s\""
+                                        .formatted(key, value)));
             }
         }
         return Optional.empty();
-    }
-
-    String problem() {
-        return "%s: found no space after the colon, expected \"%s: %s\""
-                .formatted(key, key, ValueText.redact(key, value, "..."));
     }
 }

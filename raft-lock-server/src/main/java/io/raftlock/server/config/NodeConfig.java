@@ -1,14 +1,20 @@
 package io.raftlock.server.config;
 
+import io.raftlock.io.HostPort;
+import io.raftlock.protocol.MemberAddresses;
+import io.raftlock.server.lock.Snapshot;
+
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * The whole configuration of a node: a {@link ServerConfig}, and the settings that were added
- * later. These are kept separately because a public record cannot gain components without breaking
- * applications.
+ * The valid configuration of a node, from {@link ConfigLoader}. {@link ConfigKeys} has its keys.
  */
 public final class NodeConfig {
     private static final Duration DEFAULT_REDIS_RESTORE_GRACE = Duration.ofMinutes(10);
@@ -16,17 +22,55 @@ public final class NodeConfig {
     /** The admin secret in the configuration files that are shipped for the trial cluster. */
     private static final String TRIAL_SECRET = "only-for-this-machine";
 
-    private final ServerConfig server;
+    /** A node of the cluster, with its addresses for other nodes and for clients. */
+    public record Member(String id, HostPort raft, HostPort client) {
+        public MemberAddresses addresses() {
+            return new MemberAddresses(id, raft.toString(), client.toString());
+        }
+    }
+
+    /**
+     * TLS on all ports of a node. All files are in PEM.
+     *
+     * @param certificate this node's certificate, followed by any intermediate certificates
+     * @param authority the certificates of the CAs that sign node and client certificates
+     */
+    public record Tls(Path certificate, Path key, Path authority, Mode mode) {
+        /** Which connections are accepted. */
+        public enum Mode {
+            /** Only TLS connections. */
+            REQUIRED,
+
+            /** Connections with and without TLS, while a cluster migrates to TLS. */
+            OPTIONAL
+        }
+    }
 
     /** The values that were set explicitly, by the names of their keys. */
-    private final Map<String, Object> settings;
+    private final Map<String, Object> values;
 
-    NodeConfig(ServerConfig server, Map<String, Object> settings) {
-        this.server = server;
-        this.settings = Map.copyOf(settings);
-        redis().address()
-                .ifPresent(address -> server.requireUnusedAddress(RedisConfig.ADDRESS, address));
-        if (server.adminSecret().filter(secret -> secret.matches(TRIAL_SECRET)).isPresent()
+    private final Path dataDir;
+    private final List<Member> members;
+    private final Optional<Tls> tls;
+
+    /** Throws a {@link ConfigException} if the values do not fit together. */
+    NodeConfig(Map<String, Object> values, Path dataDir, List<Member> members, Optional<Tls> tls) {
+        this.values = Map.copyOf(values);
+        this.dataDir = dataDir.toAbsolutePath().normalize();
+        this.members = List.copyOf(members);
+        this.tls = tls;
+        MemberRules.requireId("node-id", nodeId());
+        MemberRules.check(cluster(), members);
+        checkAddresses();
+        if (get(ConfigKeys.MIN_TTL).compareTo(get(ConfigKeys.MAX_TTL)) > 0) {
+            throw new ConfigException(
+                    "session.min-ttl",
+                    "found %s, expected no more than session.max-ttl, which is %s"
+                            .formatted(
+                                    DurationText.format(get(ConfigKeys.MIN_TTL)),
+                                    DurationText.format(get(ConfigKeys.MAX_TTL))));
+        }
+        if (adminSecret().filter(secret -> secret.matches(TRIAL_SECRET)).isPresent()
                 && listensBeyondLoopback()) {
             throw new ConfigException(
                     ConfigKeys.ADMIN_SECRET.name(),
@@ -34,20 +78,125 @@ public final class NodeConfig {
         }
     }
 
-    /** Returns the given configuration, with the defaults for all other settings. */
-    public static NodeConfig of(ServerConfig server) {
-        return new NodeConfig(server, Map.of());
+    private void checkAddresses() {
+        if (raftAddress().port() != self().raft().port()) {
+            throw new ConfigException(
+                    "raft-address",
+                    "found port %d, expected %d, the port at which the other members reach this node"
+                            .formatted(raftAddress().port(), self().raft().port()));
+        }
+        Set<HostPort> used = new HashSet<>();
+        listenAddresses()
+                .forEach(
+                        (key, address) -> {
+                            if (!used.add(address)) {
+                                throw new ConfigException(
+                                        key,
+                                        "found %s, which this node already uses: give it its own port"
+                                                .formatted(address));
+                            }
+                        });
     }
 
-    /** Returns the value of a setting. Internal, not public API. */
+    /** Returns the value of a key. */
     @SuppressWarnings("unchecked") // Each value comes from the parser of its key.
     public <T> T get(ConfigKey<T> key) {
-        return (T) settings.getOrDefault(key.name(), key.defaultValue());
+        Object value = values.get(key.name());
+        return value == null ? key.defaultValue() : (T) value;
     }
 
-    /** Returns the node's identity, addresses, members and limits. */
-    public ServerConfig server() {
-        return server;
+    public String nodeId() {
+        return get(ConfigKeys.NODE_ID);
+    }
+
+    public String cluster() {
+        return get(ConfigKeys.CLUSTER);
+    }
+
+    /** Returns the data directory, as an absolute path. */
+    public Path dataDir() {
+        return dataDir;
+    }
+
+    public List<Member> members() {
+        return members;
+    }
+
+    /** Returns this node's entry in the list of members. */
+    public Member self() {
+        return members.stream()
+                .filter(member -> member.id().equals(nodeId()))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new ConfigException(
+                                        "node-id",
+                                        "found \"%s\", expected the id of one of the members, which are %s"
+                                                .formatted(
+                                                        nodeId(),
+                                                        String.join(
+                                                                ", ",
+                                                                members.stream()
+                                                                        .map(Member::id)
+                                                                        .toList()))));
+    }
+
+    public Optional<Tls> tls() {
+        return tls;
+    }
+
+    public Optional<AdminSecret> adminSecret() {
+        return get(ConfigKeys.ADMIN_SECRET);
+    }
+
+    public HostPort raftAddress() {
+        return get(ConfigKeys.RAFT_ADDRESS).orElse(self().raft());
+    }
+
+    public HostPort clientAddress() {
+        return get(ConfigKeys.CLIENT_ADDRESS).orElse(self().client());
+    }
+
+    public Optional<HostPort> adminAddress() {
+        return get(ConfigKeys.ADMIN_ADDRESS);
+    }
+
+    public Optional<HostPort> apiAddress() {
+        return get(ConfigKeys.API_ADDRESS);
+    }
+
+    public Optional<HostPort> redisAddress() {
+        return get(ConfigKeys.REDIS_ADDRESS);
+    }
+
+    /** Returns all addresses on which the node listens, by their keys. */
+    public Map<String, HostPort> listenAddresses() {
+        Map<String, HostPort> addresses = new LinkedHashMap<>();
+        addresses.put("raft-address", raftAddress());
+        addresses.put("client-address", clientAddress());
+        adminAddress().ifPresent(address -> addresses.put("admin-address", address));
+        apiAddress().ifPresent(address -> addresses.put("api-address", address));
+        redisAddress().ifPresent(address -> addresses.put("redis-address", address));
+        return addresses;
+    }
+
+    /** Returns where Redis clients reach this node; empty if it has no Redis port. */
+    public Optional<HostPort> advertisedRedisAddress() {
+        return redisAddress()
+                .map(
+                        bound ->
+                                get(ConfigKeys.REDIS_ADVERTISED_ADDRESS)
+                                        .orElse(
+                                                bound.isWildcard()
+                                                        ? new HostPort(
+                                                                self().client().host(),
+                                                                bound.port())
+                                                        : bound));
+    }
+
+    /** Returns the free disk space below which the node gives up leadership; 0 if it never does. */
+    public long lowDiskBytes() {
+        return (long) get(ConfigKeys.LOW_DISK_MIB) << 20;
     }
 
     /**
@@ -59,24 +208,9 @@ public final class NodeConfig {
         return stateMib == 0 ? defaultBytes : (long) stateMib << 20;
     }
 
-    /** Whether the node may take part in bootstrapping a new cluster when it has no data. */
+    /** Whether the node may help to begin a new cluster whenever it has no data. */
     public boolean mayBootstrap() {
         return get(ConfigKeys.BOOTSTRAP);
-    }
-
-    /** Returns this configuration with {@code bootstrap: false}. Internal, not public API. */
-    public NodeConfig withoutBootstrap() {
-        Map<String, Object> changed = new HashMap<>(settings);
-        changed.put(ConfigKeys.BOOTSTRAP.name(), false);
-        return new NodeConfig(server, changed);
-    }
-
-    /**
-     * Whether a certificate needs the extended key usage {@code serverAuth} to be accepted as a
-     * node certificate.
-     */
-    public boolean requiresExtendedKeyUsage() {
-        return get(ConfigKeys.EXTENDED_KEY_USAGE);
     }
 
     /**
@@ -84,14 +218,7 @@ public final class NodeConfig {
      * raise the format further.
      */
     public int formatLimit() {
-        return get(ConfigKeys.HOLD_FORMAT);
-    }
-
-    public RedisConfig redis() {
-        return new RedisConfig(
-                get(ConfigKeys.REDIS_ADDRESS),
-                get(ConfigKeys.REDIS_MAX_TTL),
-                get(ConfigKeys.REDIS_ALLOW_NO_EXPIRY));
+        return Math.max(get(ConfigKeys.HOLD_FORMAT), Snapshot.OLDEST_WRITTEN_FORMAT);
     }
 
     /**
@@ -99,69 +226,25 @@ public final class NodeConfig {
      * clients that may still hold keys of the lost cluster.
      */
     public Duration redisRestoreGrace() {
-        return settings.containsKey(ConfigKeys.REDIS_MAX_TTL.name())
+        return values.containsKey(ConfigKeys.REDIS_MAX_TTL.name())
                 ? get(ConfigKeys.REDIS_MAX_TTL)
                 : DEFAULT_REDIS_RESTORE_GRACE;
     }
 
-    /** Returns where Redis clients reach this node; empty if it has no Redis port. */
-    public Optional<HostPort> advertisedRedisAddress() {
-        return redis().address()
-                .map(
-                        bindAddress ->
-                                get(ConfigKeys.REDIS_ADVERTISED_ADDRESS)
-                                        .orElse(toReachableAddress(bindAddress)));
-    }
-
-    private HostPort toReachableAddress(HostPort bindAddress) {
-        return bindAddress.isWildcard()
-                ? new HostPort(server.self().client().host(), bindAddress.port())
-                : bindAddress;
-    }
-
     /**
-     * Whether the node needs TLS and authentication. Unlike {@link ServerConfig#needsProtection},
-     * this also considers the Redis port.
+     * Whether the node needs TLS and users: other machines can reach it, and it is not {@code
+     * insecure}. Resolves its addresses.
      */
     public boolean needsProtection() {
-        return !server.insecure() && listensBeyondLoopback();
+        return !get(ConfigKeys.INSECURE) && listensBeyondLoopback();
     }
 
     private boolean listensBeyondLoopback() {
-        return server.listensBeyondLoopback()
-                || redis().address().filter(address -> !address.isLoopback()).isPresent();
+        return !listenAddresses().values().stream().allMatch(HostPort::isLoopback);
     }
 
-    /**
-     * Describes how the node is exposed without TLS, if it is. Unlike {@link
-     * ServerConfig#exposure}, this also considers the Redis port.
-     */
-    public Optional<String> exposure() {
-        return needsProtection() ? server.plaintextWarning() : Optional.empty();
-    }
-
-    /**
-     * Returns {@link #server} for a caller that ignores the other settings.
-     *
-     * @throws ConfigException if any of the other settings differs from its default
-     */
-    ServerConfig toServerConfig() {
-        for (ConfigKey<?> key : ConfigKeys.settings()) {
-            if (!hasDefaultValue(key)) {
-                throw new ConfigException(
-                        key.name(),
-                        "is set, but a ServerConfig cannot carry it: read the configuration as a"
-                                + " NodeConfig, and start the node with that");
-            }
-        }
-        return server;
-    }
-
-    private boolean hasDefaultValue(ConfigKey<?> key) {
-        // A ServerConfig has no Redis port, so redis.max-ttl would limit no keys. But that
-        // setting also determines the restore grace period, so compare the period instead.
-        return key.name().equals(ConfigKeys.REDIS_MAX_TTL.name())
-                ? redisRestoreGrace().equals(DEFAULT_REDIS_RESTORE_GRACE)
-                : get(key).equals(key.defaultValue());
+    /** Returns a line for each setting that is allowed but probably a mistake. */
+    public List<String> warnings() {
+        return MemberRules.warnings(members.size());
     }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * The unparsed text of a configuration, addressed by keys such as {@code members[0].id}. This class
- * must not use Jackson, which embedded nodes lack.
+ * must not use SnakeYAML, which embedded nodes lack.
  */
 final class RawConfig {
     static final String MEMBERS = "members";

@@ -1,6 +1,7 @@
 package io.raftlock.server.config;
 
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.io.HostPort;
+import io.raftlock.server.config.NodeConfig.Tls;
 
 import java.nio.file.Path;
 import java.util.regex.Pattern;

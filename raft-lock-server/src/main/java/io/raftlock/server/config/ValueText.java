@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Expands environment variables in values, and removes blanks around them. */
-final class ValueText {
+public final class ValueText {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
 
     /** Matches variable references in an unsupported form, such as {@code $NAME}. */
@@ -18,7 +18,7 @@ final class ValueText {
 
     private static final String BLANK = "[\\p{Z}\\p{C}]";
     private static final Pattern SURROUNDING_BLANKS =
-            Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
+            Pattern.compile("^" + BLANK + "++|(?<!" + BLANK + ")" + BLANK + "++$");
 
     /**
      * Matches text that starts or ends with a typographic quote, as pasted from a word processor or
@@ -86,7 +86,7 @@ final class ValueText {
     }
 
     /** Returns the text without blanks around it, including invisible characters. */
-    static String strip(String text) {
+    public static String strip(String text) {
         return SURROUNDING_BLANKS.matcher(text).replaceAll("");
     }
 }

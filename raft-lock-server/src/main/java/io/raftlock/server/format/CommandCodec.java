@@ -2,7 +2,6 @@ package io.raftlock.server.format;
 
 import static io.raftlock.server.format.DiskCodec.DISK;
 
-import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
@@ -30,8 +29,7 @@ final class CommandCodec {
         switch (command.kind()) {
             case ACQUIRE -> writeAcquire(out, (Request.Acquire) body);
             case ACQUIRE_WITH_OPTIONS, ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
-                    writeWithOptions(
-                            out, (Request.Acquire) body, ((Command.Numbered) command).extras());
+                    writeWithOptions(out, (Request.Acquire) body);
             case RELEASE -> writeRelease(out, (Request.Release) body);
             case TRANSACT -> TransactCodec.write(out, (Request.Transact) body);
             case OPEN_SESSION -> DISK.writeFirst(out, body, 3);
@@ -57,15 +55,15 @@ final class CommandCodec {
                 switch (kind) {
                     case ACQUIRE -> readAcquire(in, OptionsCodec.Options.NONE);
                     case ACQUIRE_WITH_OPTIONS -> readAcquire(in, OptionsCodec.read(in));
-                    case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED -> {
-                        OptionsCodec.Options options = OptionsCodec.readWithCaching(in);
-                        yield options.extras().addTo(readAcquire(in, options));
-                    }
+                    case ACQUIRE_WITH_CACHING, ACQUIRE_ABOVE_DECLARED ->
+                            readAcquire(in, OptionsCodec.readWithCaching(in));
                     case RELEASE -> readRelease(in);
                     case TRANSACT -> TransactCodec.read(in);
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenSessionOfUser(in);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
+                    case RESIZE_SEMAPHORE -> DISK.readFirst(in, kind.body(), 5);
+                    case COUNT_DOWN -> DISK.readFirst(in, kind.body(), 6);
                     case SET_KEY_LIMITS ->
                             new Command.SetKeyLimits(DISK.readFirst(in, KeyLimits.class, 2));
                     case ATTRIBUTED -> readAttributed(in);
@@ -109,9 +107,9 @@ final class CommandCodec {
         out.writeText(lock.metadata());
     }
 
-    private static void writeWithOptions(
-            FieldWriter out, Request.Acquire acquire, ExtraTerms extras) throws IOException {
-        OptionsCodec.write(out, acquire.lock(), extras);
+    private static void writeWithOptions(FieldWriter out, Request.Acquire acquire)
+            throws IOException {
+        OptionsCodec.write(out, acquire.lock(), acquire.extras());
         writeAcquire(out, acquire);
     }
 
@@ -126,7 +124,7 @@ final class CommandCodec {
         LockRequest lock =
                 new LockRequest(
                         name, owner, in.readLong(), in.readText(), options.mode(), options.terms());
-        return new Request.Acquire(session, number, answeredUpTo, queue, lock);
+        return new Request.Acquire(session, number, answeredUpTo, queue, lock, options.extras());
     }
 
     private static void writeRelease(FieldWriter out, Request.Release release) throws IOException {
@@ -153,15 +151,7 @@ final class CommandCodec {
     static void writeTakeUp(FieldWriter out, Request.TakeUp takeUp) throws IOException {
         out.writeLong(takeUp.token());
         out.writeLong(takeUp.secret());
-        writeWithOptions(
-                out,
-                new Request.Acquire(
-                        takeUp.session(),
-                        takeUp.number(),
-                        takeUp.answeredUpTo(),
-                        /* queue= */ false,
-                        takeUp.lock()),
-                ExtraTerms.NONE);
+        writeWithOptions(out, takeUp.acquire());
     }
 
     static Request.TakeUp readTakeUp(FieldReader in) throws IOException {
@@ -173,13 +163,7 @@ final class CommandCodec {
             // semaphore. Reject it here too, because all nodes must decode an entry identically.
             throw new UnreadableException("a take-up of more permits than are declared");
         }
-        return new Request.TakeUp(
-                acquire.session(),
-                acquire.number(),
-                acquire.answeredUpTo(),
-                acquire.lock(),
-                token,
-                secret);
+        return Request.TakeUp.of(acquire, token, secret);
     }
 
     /** Writes the fields that all numbered requests have in common. */

@@ -80,6 +80,9 @@ public final class SnapshotCodec {
             DISK.writeFirst(out, snapshot.keyLimits(), keyLimitsComponentCount(snapshot.format()));
         }
         writeReceipts(out, snapshot);
+        if (hasSafeDefaults(snapshot.format())) {
+            out.writeLong(snapshot.longestLeaseMillis());
+        }
         out.writeChecksum();
         out.flush();
     }
@@ -98,13 +101,15 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Checks a snapshot as {@link #read} does, but without keeping it in memory.
+     * Checks a snapshot as {@link #read} does, and returns it without its sessions, locks and
+     * receipts.
      *
      * @throws DamagedSnapshotException as {@link #read} does
      * @throws FutureFormatException as {@link #read} does
      */
-    public static void check(InputStream stream, int newestFormat) throws DamagedSnapshotException {
-        Snapshot unused = read(stream, newestFormat, false);
+    public static Snapshot check(InputStream stream, int newestFormat)
+            throws DamagedSnapshotException {
+        return read(stream, newestFormat, false);
     }
 
     private static Snapshot read(InputStream stream, int newestFormat, boolean keepRecords)
@@ -143,7 +148,13 @@ public final class SnapshotCodec {
                 format,
                 hasMembership(format) ? DISK.read(in, Membership.class) : Membership.UNKNOWN,
                 hasLockKindsAndUsers(format)
-                        ? readList(in.readCount(), () -> DISK.read(in, User.class))
+                        ? readList(
+                                in.readCount(),
+                                () ->
+                                        DISK.readFirst(
+                                                in,
+                                                User.class,
+                                                userAndRecallComponentCount(format)))
                         : List.of(),
                 hasRecallsAndQuotas(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
@@ -165,7 +176,8 @@ public final class SnapshotCodec {
                                 in.readCount(),
                                 () -> new Receipt(in.readLong(), in.readCount(), in.readLong()),
                                 keepRecords)
-                        : List.of());
+                        : List.of(),
+                hasSafeDefaults(format) ? in.readLong() : 0);
     }
 
     private static void writeReceipts(FieldWriter out, Snapshot snapshot) throws IOException {
@@ -190,7 +202,7 @@ public final class SnapshotCodec {
         if (hasLockKindsAndUsers(snapshot.format())) {
             out.writeInt(snapshot.users().size());
             for (User user : snapshot.users()) {
-                DISK.write(out, user);
+                DISK.writeFirst(out, user, userAndRecallComponentCount(snapshot.format()));
             }
             if (hasRecallsAndQuotas(snapshot.format())) {
                 out.writeInt(snapshot.quotas().size());
@@ -242,7 +254,7 @@ public final class SnapshotCodec {
         if (hasRecallsAndQuotas(format)) {
             out.writeInt(session.recalls().size());
             for (Recall recall : session.recalls()) {
-                DISK.write(out, recall);
+                DISK.writeFirst(out, recall, userAndRecallComponentCount(format));
             }
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls require a newer format");
@@ -259,6 +271,15 @@ public final class SnapshotCodec {
     /** Returns how many leading record components of {@link KeyLimits} the format stores. */
     private static int keyLimitsComponentCount(int format) {
         return format >= Snapshot.NESTING_FORMAT ? 4 : 2;
+    }
+
+    /** Format 9 added a fifth component to both {@link User} and {@link Recall}. */
+    private static int userAndRecallComponentCount(int format) {
+        return hasSafeDefaults(format) ? 5 : 4;
+    }
+
+    private static boolean hasSafeDefaults(int format) {
+        return format >= Snapshot.SAFE_DEFAULTS_FORMAT;
     }
 
     private static boolean hasRedisKeys(int format) {
@@ -289,7 +310,13 @@ public final class SnapshotCodec {
                 in.readLong(),
                 readAnswers(in),
                 hasRecallsAndQuotas(format)
-                        ? readList(in.readCount(), () -> DISK.read(in, Recall.class))
+                        ? readList(
+                                in.readCount(),
+                                () ->
+                                        DISK.readFirst(
+                                                in,
+                                                Recall.class,
+                                                userAndRecallComponentCount(format)))
                         : List.of(),
                 format >= Snapshot.DISCARDS_FORMAT ? readBits(in) : BigInteger.ZERO);
     }

@@ -1,46 +1,40 @@
 package io.raftlock.server.gateway;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import io.raftlock.connection.ClusterPin;
-import io.raftlock.connection.Connection;
-import io.raftlock.protocol.InternalLimits;
-import io.raftlock.server.config.HostPort;
-import io.raftlock.server.log.Leadership;
-import io.raftlock.server.tls.TlsLinks;
-import io.raftlock.server.wire.Sockets;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.MessageCodec;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.net.ClientChannel;
+import io.raftlock.server.net.ClientConnection;
+import io.raftlock.server.wire.CoalescedTask;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens links to the leader. The links never present the node's certificate, so a gateway's callers
- * cannot gain the node's rights. Owned by the gateway's thread.
+ * Connects a gateway's callers to their own node. The front end serves them like clients on its
+ * port, and so relays them to the leader. They take no place on any port. Owned by the gateway's
+ * thread.
  */
 public final class Connector implements GatewayPlatform {
-    private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
-    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+    private static final long MEMBER_TIMEOUT_MILLIS = 3_000;
 
     private final EventLoop loop;
     private final GatewayNode node;
-    private final @Nullable TlsLinks tls;
-    private final Bootstrap socketBootstrap;
-    private final ClusterPin cluster = new ClusterPin("", LOG::warn);
 
-    public Connector(EventLoop loop, GatewayNode node, @Nullable TlsLinks tls) {
+    public Connector(EventLoop loop, GatewayNode node) {
         this.loop = loop;
         this.node = node;
-        this.tls = tls;
-        socketBootstrap =
-                Sockets.client()
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
     }
 
     @Override
@@ -50,72 +44,140 @@ public final class Connector implements GatewayPlatform {
 
     @Override
     public Future<?> schedule(Runnable task, long delayMillis) {
-        return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-    }
-
-    @Override
-    public boolean isStopping() {
-        return loop.isShuttingDown();
-    }
-
-    @Override
-    public ClusterPin cluster() {
-        cluster.set(node.identity());
-        return cluster;
-    }
-
-    @Override
-    public InternalLimits limits() {
-        return InternalLimits.STANDARD;
-    }
-
-    @Override
-    public @Nullable Link toLeader(Leadership leadership, GatewayCaller caller) {
-        if (leadership.leading()) {
-            return toThisNode(caller);
+        try {
+            return loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException stopped) {
+            // Other threads still answer the callers of a gateway that has stopped.
+            return CompletableFuture.failedFuture(stopped);
         }
-        String address = node.addressOfOther(leadership.leaderId());
-        return address.isEmpty() ? null : toRemoteNode(HostPort.parse(address), caller);
     }
 
-    /** Opens a link to the node with the given client address, whether or not it is the leader. */
-    public Link toNode(String address, GatewayCaller caller) {
-        return toRemoteNode(HostPort.parse(address), caller);
+    @Override
+    public Connection connect(
+            GatewayCaller caller, Consumer<ResponseFrame> frames, Runnable onClosed) {
+        return new LocalConnection(caller, frames, onClosed);
     }
 
-    private Link toThisNode(GatewayCaller caller) {
-        Consumer<Channel> acceptor =
-                channel ->
-                        node.clientPort()
-                                .serve(channel, caller.address(), caller.certificateName());
-        Bootstrap bootstrap =
-                new Bootstrap()
-                        .channelFactory(() -> new InProcessChannel(acceptor))
-                        .disableResolver()
-                        .remoteAddress(InProcessChannel.ADDRESS);
-        return link(caller, bootstrap, channel -> {});
+    /** Whether this node knows the caller as a user. The leader may know better. */
+    public boolean knows(GatewayCaller caller) {
+        return node.frontEnd().knowsCaller(caller.certificateName(), caller.login());
     }
 
-    private Link toRemoteNode(HostPort address, GatewayCaller caller) {
-        return link(
-                caller,
-                socketBootstrap.clone().remoteAddress(address.unresolved()),
-                channel -> {
-                    if (tls != null) {
-                        tls.secure(channel.pipeline(), address.host(), address.port());
-                    }
-                });
+    /**
+     * Asks the member with this client address, whether or not it is the leader. The response is
+     * {@link Response.Unknown} if it does not answer.
+     */
+    public CompletableFuture<Response> askMember(
+            String member, GatewayCaller caller, Request request) {
+        CompletableFuture<Response> answer =
+                node.frontEnd()
+                        .askMember(
+                                member,
+                                caller.address(),
+                                caller.certificateName(),
+                                caller.login(),
+                                request);
+        Future<?> timeout =
+                schedule(
+                        () -> answer.complete(new Response.Unknown("the member is too slow")),
+                        MEMBER_TIMEOUT_MILLIS);
+        return answer.whenCompleteAsync((response, failure) -> timeout.cancel(false), loop);
     }
 
-    private Link link(GatewayCaller caller, Bootstrap bootstrap, Consumer<Channel> tlsSetup) {
-        return new Link(
-                this,
-                caller.login(),
-                (hello, pushListener) -> {
-                    Connection connection = new Connection(loop, hello, pushListener);
-                    // Not before the link has set up the identity check.
-                    loop.execute(() -> connection.open(bootstrap, tlsSetup));
-                    return connection;
-                });
+    /** The gateway's end of a connection. Its thread is the event loop of the node's end. */
+    private final class LocalConnection implements Connection {
+        private final Queue<ResponseFrame> unread = new ConcurrentLinkedQueue<>();
+        private final CoalescedTask nextTurn = new CoalescedTask(loop, this::turn);
+        private final GatewayCaller caller;
+        private final Consumer<ResponseFrame> frames;
+        private final Runnable onClosed;
+        private final ClientConnection served;
+        private boolean hasSent;
+        private boolean isClosed;
+
+        LocalConnection(GatewayCaller caller, Consumer<ResponseFrame> frames, Runnable onClosed) {
+            this.caller = caller;
+            this.frames = frames;
+            this.onClosed = onClosed;
+            served = node.frontEnd().open(new NodeEnd(), () -> {}, () -> {});
+        }
+
+        @Override
+        public void send(RequestFrame frame) {
+            Response refusal = frame.request() instanceof Request.Hello ? node.refusal() : null;
+            if (refusal != null) {
+                unread.add(new ResponseFrame(frame.callId(), refusal));
+            } else if (!isClosed) {
+                // The codec bounds and normalizes what a caller has sent, as for any other client.
+                ByteBuf bytes = Unpooled.buffer();
+                FramePipeline.writeFrame(frame, bytes);
+                served.received(MessageCodec.decodeRequest(bytes.skipBytes(Integer.BYTES)));
+                hasSent = true;
+            }
+            nextTurn.request();
+        }
+
+        /** Passes on the responses so far, and then all requests since the last turn at once. */
+        private void turn() {
+
+            while (!isClosed && !unread.isEmpty()) {
+                frames.accept(unread.remove());
+            }
+            if (hasSent) {
+                hasSent = false;
+                served.allRead();
+            }
+        }
+
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                served.abort();
+            }
+        }
+
+        /** For use by any thread. */
+        private final class NodeEnd implements ClientChannel {
+            @Override
+            public String address() {
+                return caller.address();
+            }
+
+            @Override
+            public String certificateName() {
+                return caller.certificateName();
+            }
+
+            /**
+             * Only a certificate needs an encrypted relay. Of a secret, just the hash travels, as
+             * it does in the log, so callers keep their way while TLS is being enabled.
+             */
+            @Override
+            public boolean isEncrypted() {
+                return !caller.certificateName().isEmpty();
+            }
+
+            @Override
+            public void add(ResponseFrame frame) {
+                unread.add(frame);
+            }
+
+            @Override
+            public void flush() {
+                nextTurn.request();
+            }
+
+            @Override
+            public Runnable schedule(Runnable task, long delayMillis) {
+                Future<?> timer = Connector.this.schedule(task, delayMillis);
+                return () -> timer.cancel(false);
+            }
+
+            @Override
+            public void close() {
+                schedule(onClosed, 0);
+            }
+        }
     }
 }

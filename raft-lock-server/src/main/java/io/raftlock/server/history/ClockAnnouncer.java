@@ -1,7 +1,6 @@
 package io.raftlock.server.history;
 
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.LeaderLog;
 
 import org.jspecify.annotations.Nullable;
@@ -91,8 +90,7 @@ final class ClockAnnouncer {
     void announceIfDue() {
         if (announcement != null
                 && haveHoldsChanged
-                && lastMeasuredMillis >= nextAnnouncementMillis
-                && log.read(LockStateMachine::format) >= announcement.requiredFormat()) {
+                && lastMeasuredMillis >= nextAnnouncementMillis) {
             haveHoldsChanged = false;
             nextAnnouncementMillis = lastMeasuredMillis + REPEAT_MILLIS;
             // The result is ignored: if the proposal fails, other nodes mark their times as

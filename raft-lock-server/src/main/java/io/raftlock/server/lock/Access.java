@@ -47,6 +47,11 @@ public final class Access {
         return isOn;
     }
 
+    /** Whether there is no user at all, not even {@link User#ANYONE}. */
+    public boolean isEmpty() {
+        return byName.isEmpty();
+    }
+
     /** Returns the user with the given name, or null. */
     public @Nullable User find(String name) {
         return byName.get(name);
@@ -94,17 +99,17 @@ public final class Access {
      * @param id the id to assign if the user is added or its secret is renewed
      * @param hasAnonymousSessions whether there are unauthenticated sessions
      */
-    Outcome change(long id, UserChange change, boolean hasAnonymousSessions) {
+    Outcome change(long id, UserChange change, boolean hasAnonymousSessions, Rules rules) {
         String name = change.name();
         User user = byName.get(name);
         if (change instanceof UserChange.Add add) {
-            return add(new User(id, name, add.secretHash(), List.of()), hasAnonymousSessions);
+            return add(newUser(id, name, add.secretHash(), rules), hasAnonymousSessions);
         }
         if (user == null) {
             return refused("there is no user \"%s\": see \"raft-lock users list\"".formatted(name));
         }
         if (change instanceof UserChange.Renew renew) {
-            return renew(user, new User(id, name, renew.secretHash(), user.rights()));
+            return renew(user, newUser(id, name, renew.secretHash(), rules).with(user.rights()));
         }
         if (change instanceof UserChange.Grant grant) {
             return grant(user, grant.right());
@@ -112,6 +117,11 @@ public final class Access {
         return change instanceof UserChange.Revoke revoke
                 ? replace(user, revoke(user, revoke.right()))
                 : replace(user, null);
+    }
+
+    private static User newUser(long id, String name, String secretHash, Rules rules) {
+        return new User(
+                id, name, secretHash, List.of(), rules.requiresSecrets() && !secretHash.isEmpty());
     }
 
     private Outcome add(User newUser, boolean hasAnonymousSessions) {

@@ -32,8 +32,8 @@ public final class AgeScan {
     private SortedMap<Claim, Long> seenBefore = new TreeMap<>(Claim.ORDER);
     private int count;
     private long cursor;
-    private long holdMillis;
-    private long waitMillis;
+    private long oldestHoldMillis = Long.MAX_VALUE;
+    private long oldestWaitMillis = Long.MAX_VALUE;
 
     /**
      * Creates a scan that begins at the first lock.
@@ -57,6 +57,15 @@ public final class AgeScan {
     }
 
     /**
+     * Takes over the result of a finished scan, in place of examining a state that has not changed.
+     */
+    public void repeat(AgeScan previous) {
+        firstSeenMillis.putAll(previous.firstSeenMillis);
+        oldestHoldMillis = previous.oldestHoldMillis;
+        oldestWaitMillis = previous.oldestWaitMillis;
+    }
+
+    /**
      * Examines the next batch of locks, and returns whether there may be more.
      *
      * @param stateReader runs the given callback while no log entry is being applied
@@ -71,7 +80,7 @@ public final class AgeScan {
                 if (!isIgnored(lock)) {
                     mutableLocks.add(lock);
                 }
-            } else if (age(hold.sinceMillis()) > holdMillis && !isIgnored(lock)) {
+            } else if (hold.sinceMillis() < oldestHoldMillis && !isIgnored(lock)) {
                 examineHold(hold);
             }
             cursor = lock.sequence();
@@ -85,19 +94,19 @@ public final class AgeScan {
 
     /** Returns the age of the oldest hold found so far, or 0 if there is none. */
     public long holdMillis() {
-        return holdMillis;
+        return Math.max(0, clockMillis - oldestHoldMillis);
     }
 
     /** Returns the age of the oldest wait found so far, or 0 if there is none. */
     public long waitMillis() {
-        return waitMillis;
+        return Math.max(0, clockMillis - oldestWaitMillis);
     }
 
     private void examine(@Nullable Lock lock) {
         if (lock != null) {
             examineHold(lock.oldestGrant());
             for (Claim waiter : lock.waiters(FIRST_WAITERS)) {
-                waitMillis = Math.max(waitMillis, age(sinceMillis(waiter)));
+                oldestWaitMillis = Math.min(oldestWaitMillis, sinceMillis(waiter));
             }
         }
     }
@@ -112,8 +121,8 @@ public final class AgeScan {
 
     /** The age of a cached hold means nothing, as it spans any number of uses. */
     private void examineHold(@Nullable Grant hold) {
-        if (hold != null && !hold.isCached() && hasHolder(hold)) {
-            holdMillis = Math.max(holdMillis, age(hold.sinceMillis()));
+        if (hold != null && !hold.isCached() && hasHolder(hold) && hold.sinceMillis() != 0) {
+            oldestHoldMillis = Math.min(oldestHoldMillis, hold.sinceMillis());
         }
     }
 
@@ -123,10 +132,6 @@ public final class AgeScan {
      */
     private static boolean hasHolder(Grant hold) {
         return !hold.isReservation() || hold.claim().lock().owner() != 0 || hold.value() != null;
-    }
-
-    private long age(long sinceMillis) {
-        return sinceMillis == 0 ? 0 : clockMillis - sinceMillis;
     }
 
     private boolean isIgnored(Lock lock) {

@@ -79,7 +79,7 @@ final class Claims {
      * leaves behind; null if the log format is older than version 6.
      */
     @Nullable String chargedClient(Session session) {
-        return rules.tracksHandovers() ? session.usage().name() : null;
+        return rules.isLegacy() ? null : session.usage().name();
     }
 
     /** Ends all holds and waits of sessions that end together. */
@@ -134,7 +134,7 @@ final class Claims {
         Session session = sessions.get(claim.session());
         stopWaiting(session, claim);
         session.requests().update(claim.number(), refusal);
-        if (rules.notifiesRefusedWaiters()) {
+        if (!rules.isLegacy()) {
             notices.add(new Notice.WaiterRefused(claim.session(), claim.number(), refusal));
         }
     }
@@ -306,7 +306,7 @@ final class Claims {
     }
 
     private void stopHolding(LogPosition position, Session session, Claim claim) {
-        if (claim.lock().mode().equals(LockMode.READ) && rules.refusesUpgradeWithoutReadHold()) {
+        if (claim.lock().mode().equals(LockMode.READ) && !rules.isLegacy()) {
             Claim upgrade = locks.get(claim.name()).upgrade();
             if (upgrade != null && upgrade.owner().equals(claim.owner())) {
                 refuseWaiter(
@@ -352,7 +352,13 @@ final class Claims {
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.requestSpareTokens(claim);
         reports.granted(claim);
+        recordLease(claim.lock().terms().minHoldMillis());
         return new Grant(claim, tokenAt(position), sinceMillis, deadlineMillis);
+    }
+
+    /** See {@link Epoch#recordLease}. */
+    void recordLease(long millis) {
+        epoch.recordLease(millis);
     }
 
     /** Whether the token is from before the cluster was restored. */

@@ -109,7 +109,8 @@ public sealed interface Command {
      * Revokes a lock from its holders on behalf of an operator.
      *
      * @param token the token of the holds to end, or 0 for all
-     * @param graceMillis the revocation grace period, in which the holders may finish
+     * @param graceMillis the revocation grace period, in which the holders may finish, or {@link
+     *     Request.ForceRelease#UNTIL_HEARD}
      * @param session the session whose holds to end, or id 0 for any
      */
     record ForceRelease(
@@ -151,7 +152,7 @@ public sealed interface Command {
     record SetKeyLimits(KeyLimits limits) implements Command {
         @Override
         public Kind kind() {
-            return limits.equals(limits.inFormat(Snapshot.LIFETIMES_FORMAT))
+            return limits.equals(new KeyLimits(limits.graceMillis(), limits.allowsNoExpiry()))
                     ? Kind.SET_KEY_LIMITS
                     : Kind.SET_KEY_LIMITS_WITH_GRACE;
         }
@@ -205,37 +206,11 @@ public sealed interface Command {
     /** An unreadable command in the log. Every node refuses it. */
     record Malformed() implements Command {}
 
-    /**
-     * A client request, deduplicated by its number so that it takes effect at most once.
-     *
-     * @param request the request in normalized form. A count-down or resize always has a lifetime,
-     *     which may be 0. The extra options of an acquire are moved to {@code extras}
-     */
-    record Numbered(Request.Numbered request, ExtraTerms extras) implements Command {
-        public Numbered {
-            if (request instanceof Request.AcquireWithExtras withExtras) {
-                request = withExtras.acquire();
-                extras = withExtras.extras();
-            } else if (request instanceof Request.CountDown countDown) {
-                request =
-                        new Request.CountDownWithLifetime(
-                                countDown.session(),
-                                countDown.number(),
-                                countDown.answeredUpTo(),
-                                countDown.name(),
-                                countDown.count(),
-                                countDown.by(),
-                                0);
-            } else if (request instanceof Request.ResizeSemaphore resize) {
-                request =
-                        new Request.ResizeWithLifetime(
-                                resize.session(),
-                                resize.number(),
-                                resize.answeredUpTo(),
-                                resize.name(),
-                                resize.permits(),
-                                0);
-            }
+    /** A client request, deduplicated by its number so that it takes effect at most once. */
+    record Numbered(Request.Numbered request) implements Command {
+        /** Returns the extra options if the request is an acquire. */
+        public ExtraTerms extras() {
+            return request instanceof Request.Acquire acquire ? acquire.extras() : ExtraTerms.NONE;
         }
 
         @Override
@@ -249,11 +224,11 @@ public sealed interface Command {
                 case TAKE_UP -> Kind.TAKE_UP;
                 case RENEW_TOKENS -> Kind.RENEW_TOKENS;
                 case RESIZE ->
-                        ((Request.ResizeWithLifetime) request).lifetimeMillis() == 0
+                        ((Request.ResizeSemaphore) request).lifetimeMillis() == 0
                                 ? Kind.RESIZE_SEMAPHORE
                                 : Kind.RESIZE_WITH_LIFETIME;
                 case COUNT_DOWN ->
-                        ((Request.CountDownWithLifetime) request).lifetimeMillis() == 0
+                        ((Request.CountDown) request).lifetimeMillis() == 0
                                 ? Kind.COUNT_DOWN
                                 : Kind.COUNT_DOWN_WITH_LIFETIME;
                 case DELETE -> Kind.DELETE;
@@ -270,14 +245,14 @@ public sealed interface Command {
             return request instanceof Request.Transact transact
                             && transact.transaction().comparesVersions()
                     ? Snapshot.NESTING_FORMAT
-                    : Math.max(kind().format(), extras.format());
+                    : Math.max(kind().format(), extras().format());
         }
 
         private Kind kindOfAcquire(LockRequest lock) {
             if (lock.mode().permits() > lock.mode().limit()) {
                 return Kind.ACQUIRE_ABOVE_DECLARED;
             }
-            if (lock.terms().hasCaching() || !extras.isEmpty()) {
+            if (lock.terms().hasCaching() || !extras().isEmpty()) {
                 return Kind.ACQUIRE_WITH_CACHING;
             }
             return lock.mode().equals(LockMode.MUTEX) && lock.terms().equals(AcquireTerms.NONE)
@@ -297,8 +272,8 @@ public sealed interface Command {
                 case EXTEND_HOLD -> List.of(((Request.ExtendHold) request).name());
                 case DETACH_HOLD -> List.of(((Request.DetachHold) request).name());
                 case RENEW_TOKENS -> List.of(((Request.RenewTokens) request).name());
-                case RESIZE -> List.of(((Request.ResizeWithLifetime) request).name());
-                case COUNT_DOWN -> List.of(((Request.CountDownWithLifetime) request).name());
+                case RESIZE -> List.of(((Request.ResizeSemaphore) request).name());
+                case COUNT_DOWN -> List.of(((Request.CountDown) request).name());
                 case DELETE -> List.of(((Request.Delete) request).name());
                 case TRANSACT -> ((Request.Transact) request).transaction().keys();
             };
@@ -306,7 +281,7 @@ public sealed interface Command {
     }
 
     static Numbered of(Request.Numbered request) {
-        return new Numbered(request, ExtraTerms.NONE);
+        return new Numbered(request);
     }
 
     /**
@@ -362,9 +337,8 @@ public sealed interface Command {
          * semaphore.
          */
         ACQUIRE_ABOVE_DECLARED(25, Snapshot.LIFETIMES_FORMAT, Request.Acquire.class),
-        RESIZE_WITH_LIFETIME(26, Snapshot.LIFETIMES_FORMAT, Request.ResizeWithLifetime.class),
-        COUNT_DOWN_WITH_LIFETIME(
-                27, Snapshot.LIFETIMES_FORMAT, Request.CountDownWithLifetime.class),
+        RESIZE_WITH_LIFETIME(26, Snapshot.LIFETIMES_FORMAT, Request.ResizeSemaphore.class),
+        COUNT_DOWN_WITH_LIFETIME(27, Snapshot.LIFETIMES_FORMAT, Request.CountDown.class),
         DELETE(28, Snapshot.LIFETIMES_FORMAT, Request.Delete.class),
         FORCE_DELETE(29, Snapshot.LIFETIMES_FORMAT, ForceDelete.class),
         FORCE_RELEASE_OF_SESSION(30, Snapshot.LIFETIMES_FORMAT, ForceRelease.class),

@@ -44,7 +44,7 @@ final class DeadlockText {
     private static String describeOwner(
             Claim claim, Function<SessionId, ClientMetadata> clients, Rules rules) {
         ClientMetadata client = clients.apply(claim.session());
-        boolean isUnnamed = client.name().isEmpty() && rules.describesUnnamedClients();
+        boolean isUnnamed = client.name().isEmpty() && !rules.isLegacy();
         return (isUnnamed ? "a client" : abbreviate(client.name()))
                 + " on "
                 + abbreviate(client.host())

@@ -12,7 +12,11 @@ final class Epoch {
     private long base;
     private long graceEndMillis;
 
-    Epoch(long base, long graceEndMillis) {
+    /** See {@link Snapshot#longestLeaseMillis}. Differs between members until format 9 begins. */
+    private long longestLeaseMillis;
+
+    Epoch(long base, long graceEndMillis, long longestLeaseMillis) {
+        this.longestLeaseMillis = longestLeaseMillis;
         this.base = base;
         this.graceEndMillis = graceEndMillis;
     }
@@ -57,5 +61,19 @@ final class Epoch {
     void restart(LogPosition position, long clockMillis, Command.RestartGrace restart) {
         base = Math.max(base, restart.tokenFloor() - position.value());
         graceEndMillis = Math.max(graceEndMillis, clockMillis + restart.graceMillis());
+    }
+
+    long longestLeaseMillis() {
+        return longestLeaseMillis;
+    }
+
+    /** Records a session TTL or the length of a reservation, which a later restore must outlast. */
+    void recordLease(long millis) {
+        longestLeaseMillis = Math.max(longestLeaseMillis, millis);
+    }
+
+    /** Starts the record from the given state, which is all that the members have in common. */
+    void startRecordingLeases(Snapshot state) {
+        longestLeaseMillis = state.longestKnownLeaseMillis();
     }
 }

@@ -80,12 +80,12 @@ final class Footprint {
         return compactionBytes;
     }
 
-    MemoryUse parts(long extraAnswerBytes) {
+    MemoryUse parts() {
         return new MemoryUse(
                 bytes - storedBytes - sessionBytes - answerBytes,
                 storedBytes,
                 sessionBytes,
-                answerBytes + extraAnswerBytes);
+                answerBytes);
     }
 
     /** Adds to the size of the locks. */

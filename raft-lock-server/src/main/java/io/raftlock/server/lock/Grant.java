@@ -147,6 +147,20 @@ public record Grant(
         return minEndMillis() > clockMillis ? toReservation(minEndMillis(), 0, client) : null;
     }
 
+    /**
+     * Returns an upper bound on the time for which this hold, or the reservation that it has taken
+     * up, was given the lock without a session. Returns 0 for a Redis key.
+     */
+    long reservedMillis() {
+        if (isReservation()) {
+            return value() == null ? Math.max(0, deadlineMillis - sinceMillis) : 0;
+        }
+        Grant replaced = replacedReservation();
+        return Math.max(
+                claim.lock().terms().minHoldMillis(),
+                replaced == null ? 0 : replaced.reservedMillis());
+    }
+
     /** Returns a copy with the given deadline. */
     Grant withDeadline(long endMillis) {
         return new Grant(claim, token, sinceMillis, endMillis, spare, handover);

@@ -139,8 +139,14 @@ public final class HoldReports {
     /**
      * Remembers who forced a release, since another command ends the hold after the revocation
      * grace period.
+     *
+     * @param isSooner whether the release brings the end forward, and so replaces an earlier
+     *     release
      */
-    void recordForcedRelease(Grant hold, String reason) {
+    void recordForcedRelease(Grant hold, String reason, boolean isSooner) {
+        if (!isSooner && forcedReleases.containsKey(hold)) {
+            return;
+        }
         forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
         if (forcedReleases.size() > MAX_FORCED_RELEASES) {
             forcedReleases.remove(forcedReleases.firstKey());

@@ -162,14 +162,6 @@ public final class Inventory {
     }
 
     /**
-     * Returns holds of the lock whose fencing token or {@link SpareTokens} match the given token.
-     */
-    public List<Grant> holdsWithToken(LockName name, long token, int maxCount) {
-        Lock lock = locks.find(name);
-        return lock == null ? List.of() : lock.withToken(token, maxCount);
-    }
-
-    /**
      * Offers the stored entries (latches, resized semaphores and reservations) to the page in name
      * order, until it is full. If only some entries of a name fit, the next call repeats all of
      * them.

@@ -22,16 +22,6 @@ public record KeyLimits(
         this(maxTtlMillis, allowsNoExpiry, maxTtlMillis, 0);
     }
 
-    /**
-     * Returns the limits to use in the given format. In format 6, no TTL may exceed the restore
-     * grace period.
-     */
-    public KeyLimits inFormat(int format) {
-        return format >= Snapshot.NESTING_FORMAT
-                ? this
-                : new KeyLimits(graceMillis, allowsNoExpiry);
-    }
-
     /** Returns a copy with the given {@link #longestMillis}. */
     public KeyLimits withLongest(long millis) {
         return new KeyLimits(maxTtlMillis, allowsNoExpiry, graceMillis, millis);

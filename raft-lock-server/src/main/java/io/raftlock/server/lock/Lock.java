@@ -369,7 +369,7 @@ final class Lock {
     /**
      * Returns the lock without the claim's hold. The result may be free and still have waiters. An
      * upgrade that loses its read hold goes to the end of the queue, unless it has been refused:
-     * see {@link Rules#refusesUpgradeWithoutReadHold}.
+     * see {@link Rules#isLegacy}.
      */
     Lock release(Claim claim, long generation) {
         if (holds == null) {

@@ -1,7 +1,6 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
@@ -76,7 +75,7 @@ final class LockCommands {
     Outcome perform(LogPosition position, Session session, Command.Numbered command) {
         Request.Numbered request = command.request();
         return switch (request.operation()) {
-            case ACQUIRE -> acquire(position, session, (Request.Acquire) request, command.extras());
+            case ACQUIRE -> acquire(position, session, (Request.Acquire) request);
             case CANCEL_ACQUIRE ->
                     cancelAcquire(position, session, (Request.CancelAcquire) request);
             case RELEASE -> release(position, session, (Request.Release) request);
@@ -87,13 +86,11 @@ final class LockCommands {
             case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
             case RESIZE -> {
                 endExpired(position, command.used());
-                yield storedCommands.resize(
-                        position, session, (Request.ResizeWithLifetime) request);
+                yield storedCommands.resize(position, session, (Request.ResizeSemaphore) request);
             }
             case COUNT_DOWN -> {
                 endExpired(position, command.used());
-                yield storedCommands.countDown(
-                        position, session, (Request.CountDownWithLifetime) request);
+                yield storedCommands.countDown(position, session, (Request.CountDown) request);
             }
             case DELETE -> {
                 endExpired(position, command.used());
@@ -117,7 +114,7 @@ final class LockCommands {
 
     /** Removes expired holds, latches and permit counts before a request sees them. */
     private void endExpired(LogPosition position, List<LockName> names) {
-        if (rules.expiresHoldsOnAccess()) {
+        if (!rules.isLegacy()) {
             for (LockName name : names) {
                 storedCommands.expire(position, name);
                 claims.expireOverdue(position, name);
@@ -125,16 +122,15 @@ final class LockCommands {
         }
     }
 
-    private Outcome acquire(
-            LogPosition position, Session session, Request.Acquire acquire, ExtraTerms extras) {
+    private Outcome acquire(LogPosition position, Session session, Request.Acquire acquire) {
         if (!RequestBounds.isValidRequest(acquire.lock())
-                || !RequestBounds.areValidExtras(acquire.lock(), extras)) {
+                || !RequestBounds.areValidExtras(acquire.lock(), acquire.extras())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         boolean isUncontended = availability.isUncontended(acquire.lock());
         LockRequest lockRequest =
                 isUncontended ? acquire.lock() : locks.withCanonicalName(acquire.lock());
-        Claim claim = new Claim(session.id(), acquire.number(), lockRequest, extras);
+        Claim claim = new Claim(session.id(), acquire.number(), lockRequest, acquire.extras());
         endExpired(position, claim.names());
         Outcome quotaRefusal = quotas.refusalForLocks(session, claim);
         if (quotaRefusal != null) {
@@ -159,7 +155,7 @@ final class LockCommands {
             return sizeRefusal;
         }
         if (availability.admits(claim)
-                || (rules.letsHoldersBypassSets() && setPassing.tryBypass(position, claim))) {
+                || (!rules.isLegacy() && setPassing.tryBypass(position, claim))) {
             return grantAtOnce(position, session, claim);
         }
         return enqueueOrRefuse(session, claim, acquire.queue());

@@ -63,7 +63,11 @@ public final class LockStateMachine {
 
     /** Creates a state machine with non-standard limits, for tests. */
     public LockStateMachine(Snapshot snapshot, Capacity capacity) {
-        epoch = new Epoch(snapshot.epochBase(), snapshot.graceEndMillis());
+        epoch =
+                new Epoch(
+                        snapshot.epochBase(),
+                        snapshot.graceEndMillis(),
+                        snapshot.longestLeaseMillis());
         rules = new Rules(snapshot.format());
         budget = new WorkBudget(capacity, rules);
         ClientUsage clients = new ClientUsage(footprint);
@@ -230,7 +234,8 @@ public final class LockStateMachine {
                 locks.snapshot(),
                 setPassing.snapshot(List.copyOf(locks.deferred())),
                 keyLimits(),
-                lockCommands.keys().receipts().snapshot());
+                lockCommands.keys().receipts().snapshot(),
+                rules.tracksLongestLease() ? epoch.longestLeaseMillis() : 0);
     }
 
     /** Returns the read-only queries on Redis keys. */
@@ -299,11 +304,6 @@ public final class LockStateMachine {
      * @param pageSelector selects the page, modulo the number of pages, if the recalls do not fit
      *     into one response; see {@link SessionRecalls#forKeepAlive}
      */
-    public List<Recall> recalls(SessionId id, long pageSelector) {
-        return recalls(id, pageSelector, SessionRecalls.MAX_PER_KEEP_ALIVE);
-    }
-
-    /** Like {@link #recalls(SessionId, long)}, with the given page size. */
     public List<Recall> recalls(SessionId id, long pageSelector, int pageSize) {
         Session session = sessions.find(id);
         return session == null ? List.of() : session.recalls().forKeepAlive(pageSelector, pageSize);
@@ -358,22 +358,17 @@ public final class LockStateMachine {
 
     /** Returns an estimate of the state's heap usage. */
     public long footprintBytes() {
-        return footprint.bytes() + reserveForOlderReleases();
+        return footprint.bytes();
     }
 
     /** Returns the parts of {@link #footprintBytes}. */
     public MemoryUse memoryUse() {
-        return footprint.parts(reserveForOlderReleases());
+        return footprint.parts();
     }
 
     /** Returns what the state would take in the releases before format 8. */
     public long uncompactedFootprintBytes() {
         return footprint.bytes() + footprint.compactionBytes();
-    }
-
-    /** Until the format rises, the state must also fit into a node with an older release. */
-    private long reserveForOlderReleases() {
-        return format() < Snapshot.DISCARDS_FORMAT ? footprint.compactionBytes() : 0;
     }
 
     /**
@@ -390,11 +385,11 @@ public final class LockStateMachine {
         if (request instanceof Request.Transact transact) {
             return lockCommands.keys().mayCreateKey(transact.transaction());
         }
-        if (request instanceof Request.CountDownWithLifetime countDown) {
-            return (countDown.by() > 0 || !rules.usesFormat6StorageRules())
+        if (request instanceof Request.CountDown countDown) {
+            return (countDown.by() > 0 || rules.isLegacy())
                     && !locks.latches().has(countDown.name());
         }
-        return request instanceof Request.ResizeWithLifetime resize
+        return request instanceof Request.ResizeSemaphore resize
                 ? !locks.limits().has(resize.name())
                 : request instanceof Request.Acquire;
     }
@@ -437,7 +432,7 @@ public final class LockStateMachine {
     public boolean hasDeferredWork(long clockMillis) {
         return !locks.deferred().isEmpty()
                 || locks.totals().stored().firstExpired(clockMillis) != null
-                || (rules.letsHoldersBypassSets() && setPassing.isReviewDue(clockMillis));
+                || (!rules.isLegacy() && setPassing.isReviewDue(clockMillis));
     }
 
     /** Whether the cluster is in its restore grace period, and so opens no sessions. */
@@ -568,7 +563,7 @@ public final class LockStateMachine {
     private Outcome doDeferredWork(LogPosition position) {
         claims.admitDeferred(position);
         lockCommands.stored().expireSome(position, budget);
-        if (rules.letsHoldersBypassSets()) {
+        if (!rules.isLegacy()) {
             setPassing.reviewIfDue(position);
         }
         return new Outcome.Done();
@@ -578,13 +573,16 @@ public final class LockStateMachine {
         if (raise.format() <= rules.format()) {
             return new Outcome.Overtaken();
         }
-        boolean wasAtLeastFormat6 = rules.isAtLeastFormat6();
+        boolean wasLegacy = rules.isLegacy();
         if (!rules.bypassesSetsByCaller()) {
             // Format 7 interprets SetPass records differently from format 6.
             locks.setPasses().clear();
         }
+        if (!rules.tracksLongestLease() && raise.format() >= Snapshot.SAFE_DEFAULTS_FORMAT) {
+            epoch.startRecordingLeases(snapshot());
+        }
         rules.raise(raise.format());
-        if (rules.isAtLeastFormat6() && !wasAtLeastFormat6) {
+        if (wasLegacy && !rules.isLegacy()) {
             Format6Migration.run(position, locks, claims, waits);
         }
         return new Outcome.Done();

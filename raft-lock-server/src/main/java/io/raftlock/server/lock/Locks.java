@@ -70,7 +70,7 @@ final class Locks {
                 new Latches(
                         capacity.latches(),
                         stored,
-                        name -> rules.usesFormat6StorageRules() && byName.containsKey(name));
+                        name -> !rules.isLegacy() && byName.containsKey(name));
     }
 
     int heldCount() {
@@ -312,7 +312,7 @@ final class Locks {
 
     /** Records the waiter for {@link SetPassing} to check after the current command. */
     private void noteBlocked(Claim waiter) {
-        if (!keptFreeLocks.isEmpty() && rules.letsHoldersBypassSets()) {
+        if (!keptFreeLocks.isEmpty() && !rules.isLegacy()) {
             newlyBlockedWaiters.add(waiter);
         }
     }
@@ -440,7 +440,7 @@ final class Locks {
             lock = lock.resize(saved.inheritedLimit(), true);
         } else if (lock.kind() == LockMode.Kind.LATCH
                 && !saved.holds().isEmpty()
-                && !rules.usesFormat6StorageRules()) {
+                && rules.isLegacy()) {
             // The latch was open at the grant, and stays open while held, even if evicted.
             lock = lock.resize(LockMode.MAX_PERMITS, false);
         }

@@ -10,8 +10,15 @@ import io.raftlock.protocol.ProtocolLimits;
  * @param graceEndMillis the cluster time at which the revocation grace period ends; 0 for an
  *     ordinary recall of a cached lock
  * @param isEnforced whether the cluster has ended the hold, which its client may not know yet
+ * @param isImmediate whether the holder must stop as soon as it hears of the recall. The grace
+ *     period then only outlasts the lease of a holder that does not hear of it. Since format 9
  */
-public record Recall(long number, long token, long graceEndMillis, boolean isEnforced) {
+public record Recall(
+        long number, long token, long graceEndMillis, boolean isEnforced, boolean isImmediate) {
+    /** Creates a recall that is not immediate. */
+    public Recall(long number, long token, long graceEndMillis, boolean isEnforced) {
+        this(number, token, graceEndMillis, isEnforced, false);
+    }
 
     /** Whether this is a forced release. */
     public boolean isForced() {

@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,12 @@ final class Recalls {
                     && recallOf(claim) == null) {
                 locks.replace(hold, hold.withSpareTokens(spareTokens));
                 if (hasWaiters) {
-                    recallNotices.add(recall(hold, /* graceEndMillis= */ 0, /* reason= */ ""));
+                    recallNotices.add(
+                            recall(
+                                    hold,
+                                    /* graceEndMillis= */ 0,
+                                    /* isImmediate= */ false,
+                                    /* reason= */ ""));
                 }
             }
         }
@@ -88,7 +94,12 @@ final class Recalls {
     void recall(List<LockName> names, List<Notice> notices) {
         for (Grant hold : cachedHolds(names)) {
             if (recallOf(hold.claim()) == null) {
-                notices.add(recall(hold, /* graceEndMillis= */ 0, /* reason= */ ""));
+                notices.add(
+                        recall(
+                                hold,
+                                /* graceEndMillis= */ 0,
+                                /* isImmediate= */ false,
+                                /* reason= */ ""));
             }
         }
     }
@@ -96,9 +107,18 @@ final class Recalls {
     /**
      * Sets a deadline for the selected holds and notifies their holders. Repeating the command
      * never postpones the deadline.
+     *
+     * <p>Without a grace period, a holder is told to stop at once, and its hold lasts until it
+     * releases the lock, but at most for its session's TTL. By then it has either heard of the
+     * release, which keep-alive responses repeat, or its lease has ended.
      */
     Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
-        if (force.graceMillis() < 0 || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
+        boolean waitsForHolder =
+                force.graceMillis() == Request.ForceRelease.UNTIL_HEARD
+                        && rules.waitsForForcedHolders();
+        if (!waitsForHolder
+                && (force.graceMillis() < 0
+                        || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS)) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         Lock lock = locks.find(force.name());
@@ -108,10 +128,19 @@ final class Recalls {
                     "several holds share this token: name the session of the one to release");
         }
         List<Grant> holds = lock == null ? List.of() : selectHolds(force, lock);
-        long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
+        if (waitsForHolder && holds.stream().anyMatch(Grant::isReservation)) {
+            return new Outcome.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "the holder of a reservation or Redis key cannot be notified: say how long it may still be working, with --grace (graceMillis over HTTP)");
+        }
         for (Grant hold : holds) {
-            reports.recordForcedRelease(hold, force.reason());
+            long graceEndMillis =
+                    clockMillis
+                            + (waitsForHolder
+                                    ? sessions.get(hold.claim().session()).ttlMillis()
+                                    : Math.max(1, force.graceMillis()));
             if (hold.isReservation()) {
+                reports.recordForcedRelease(hold, force.reason(), !hold.isExpired(graceEndMillis));
                 // Drop the reservation's secret or the Redis key's value, so that no client can
                 // evade the release by reclaiming or extending the hold.
                 locks.replace(hold, hold.asRevoked(graceEndMillis));
@@ -121,7 +150,9 @@ final class Recalls {
             if (oldRecall == null
                     || !oldRecall.isForced()
                     || graceEndMillis < oldRecall.graceEndMillis()) {
-                Notice.HoldRecalled notice = recall(hold, graceEndMillis, force.reason());
+                reports.recordForcedRelease(hold, force.reason(), /* isSooner= */ true);
+                Notice.HoldRecalled notice =
+                        recall(hold, graceEndMillis, waitsForHolder, force.reason());
                 notices.add(notice);
                 // A cached hold gets no deadline: a client that missed the recall would keep
                 // using the lock after the hold had ended.
@@ -136,7 +167,7 @@ final class Recalls {
     }
 
     private boolean isAmbiguous(Command.ForceRelease force, Lock lock) {
-        return rules.refusesAmbiguousTokens()
+        return !rules.isLegacy()
                 && force.token() != 0
                 && !force.namesSession()
                 && lock.withToken(force.token(), 2).size() > 1;
@@ -172,9 +203,11 @@ final class Recalls {
         }
     }
 
-    private Notice.HoldRecalled recall(Grant hold, long graceEndMillis, String reason) {
+    private Notice.HoldRecalled recall(
+            Grant hold, long graceEndMillis, boolean isImmediate, String reason) {
         Claim claim = hold.claim();
-        Recall recall = new Recall(claim.number(), hold.token(), graceEndMillis, false);
+        Recall recall =
+                new Recall(claim.number(), hold.token(), graceEndMillis, false, isImmediate);
         sessions.get(claim.session()).recalls().put(recall);
         return new Notice.HoldRecalled(claim.session(), recall, reason);
     }

@@ -43,6 +43,7 @@ final class ReservationCommands {
         }
         long untilMillis = Math.max(hold.minEndMillis(), clockMillis + reservedMillis);
         claims.reports().ended(hold, HoldRecord.Outcome.DETACHED);
+        claims.recordLease(reservedMillis);
         session.removeHold(hold.claim());
         locks.replace(
                 hold,
@@ -78,8 +79,7 @@ final class ReservationCommands {
         // Since format 6, the new hold remembers the reservation that it replaces.
         Grant grant = claims.grant(position, claim);
         locks.replace(
-                reservation,
-                rules.tracksHandovers() ? grant.withReplacedReservation(reservation) : grant);
+                reservation, rules.isLegacy() ? grant : grant.withReplacedReservation(reservation));
         session.addHold(claim);
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
@@ -94,7 +94,7 @@ final class ReservationCommands {
         Grant hold = lock == null ? null : lock.oldestGrant();
         boolean isRestored =
                 hold != null
-                        && rules.takesUpRestoredReservations()
+                        && !rules.isLegacy()
                         && claims.isFromEarlierEpoch(takeUp.token())
                         && claims.isFromEarlierEpoch(hold.token());
         return hold != null && isRestored ? hold.token() : takeUp.token();

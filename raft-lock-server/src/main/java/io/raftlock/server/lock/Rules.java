@@ -22,13 +22,37 @@ final class Rules {
         format = newFormat;
     }
 
-    /** Whether the rules of format 6 apply. {@link Format6Migration} adapts the state to them. */
-    boolean isAtLeastFormat6() {
-        return format >= Snapshot.LIFETIMES_FORMAT;
+    /**
+     * Whether the rules from before format 6 apply. {@link Format6Migration} ends them. Under these
+     * rules:
+     *
+     * <ul>
+     *   <li>an entry grants and expires any number of claims, without a {@link WorkBudget};
+     *   <li>an expired hold blocks requests until the leader proposes its expiry;
+     *   <li>no request bypasses a lock set, and {@link LegacyDeadlocks} detects deadlocks;
+     *   <li>a request for more permits than the semaphore has waits, and blocks the queue;
+     *   <li>a waiting upgrade whose read hold ends goes to the end of the queue;
+     *   <li>a reservation has no {@link Handover}: it counts against no quota, a hold that replaces
+     *       it does not inherit its minimum hold time, and cancelling that hold frees the lock;
+     *   <li>a take-up needs the exact token, because a restore does not change it;
+     *   <li>a forced release ends all holds that share its token;
+     *   <li>reading or awaiting a latch stores it, a latch that is in use can be evicted, and no
+     *       client is charged for latches and resized semaphores;
+     *   <li>a waiter learns of its refusal only from the next keep-alive;
+     *   <li>a deadlock message leaves a blank for an unnamed client;
+     *   <li>revoking a right checks all sessions, not only those of the user.
+     * </ul>
+     */
+    boolean isLegacy() {
+        return format < Snapshot.LIFETIMES_FORMAT;
     }
 
     private boolean isAtLeastFormat7() {
         return format >= Snapshot.NESTING_FORMAT;
+    }
+
+    private boolean isAtLeastFormat9() {
+        return format >= Snapshot.SAFE_DEFAULTS_FORMAT;
     }
 
     /**
@@ -37,30 +61,6 @@ final class Rules {
      */
     boolean recordsGrantTimes() {
         return format >= Snapshot.KINDS_FORMAT;
-    }
-
-    /**
-     * Whether a {@link WorkBudget} limits each entry. Before format 6, an entry grants and expires
-     * any number of claims.
-     */
-    boolean boundsWorkPerEntry() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a request first ends the expired holds of its locks. Before format 6, a hold blocks
-     * requests until the leader proposes its expiry.
-     */
-    boolean expiresHoldsOnAccess() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a holder's request may bypass a lock set that is waiting for that holder. Before
-     * format 6, no request bypasses a set, and {@link LegacyDeadlocks} detects deadlocks.
-     */
-    boolean letsHoldersBypassSets() {
-        return isAtLeastFormat6();
     }
 
     /**
@@ -81,77 +81,26 @@ final class Rules {
     }
 
     /**
-     * Whether a request for more permits than the semaphore has is refused. Before format 6, such a
-     * request waits and blocks the queue.
+     * Whether a user whose secret is set now can authenticate only with that secret. Before format
+     * 9, a certificate with the user's name is accepted too.
      */
-    boolean refusesOversizedRequests() {
-        return isAtLeastFormat6();
+    boolean requiresSecrets() {
+        return isAtLeastFormat9();
     }
 
     /**
-     * Whether a waiting read-to-write upgrade is refused when its read hold ends. Before format 6,
-     * the upgrade goes to the end of the queue.
+     * Whether a forced release may leave out the grace period, and then waits for the holder.
+     * Before format 9, such a command is malformed.
      */
-    boolean refusesUpgradeWithoutReadHold() {
-        return isAtLeastFormat6();
+    boolean waitsForForcedHolders() {
+        return isAtLeastFormat9();
     }
 
     /**
-     * Whether a reservation (a hold without a session) records its client and minimum hold time, in
-     * a {@link Handover}. Before format 6, a reservation counts against no quota, a hold that
-     * replaces it does not inherit its minimum hold time, and cancelling that hold frees the lock.
+     * Whether the longest session TTL or reservation is recorded. Before format 9, a restore knows
+     * only those that exist in its copy.
      */
-    boolean tracksHandovers() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a client may reclaim a reservation with the token that it had before a backup was
-     * restored. Before format 6, a restore does not change the token, so the tokens must match
-     * exactly.
-     */
-    boolean takesUpRestoredReservations() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a forced release must name a session if several holds share its token. Before format
-     * 6, a forced release ends all holds that share its token.
-     */
-    boolean refusesAmbiguousTokens() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether latches and resized semaphores are stored by the rules introduced in format 6. Before
-     * format 6, reading or awaiting a latch stores it, a latch that is in use can be evicted, and
-     * no client is charged for latches and resized semaphores.
-     */
-    boolean usesFormat6StorageRules() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a waiter is notified as soon as it is refused. Before format 6, a waiter learns of
-     * its refusal from the next keep-alive.
-     */
-    boolean notifiesRefusedWaiters() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether a deadlock message calls an unnamed client "a client". Before format 6, the message
-     * leaves a blank.
-     */
-    boolean describesUnnamedClients() {
-        return isAtLeastFormat6();
-    }
-
-    /**
-     * Whether revoking a right checks only that user's sessions. Before format 6, all sessions are
-     * checked.
-     */
-    boolean revokesPerUser() {
-        return isAtLeastFormat6();
+    boolean tracksLongestLease() {
+        return isAtLeastFormat9();
     }
 }

@@ -80,6 +80,7 @@ final class SessionCommands {
                         sessions.countNewSession(client),
                         sessions.blockedOwners());
         sessions.add(session);
+        epoch.recordLease(session.ttlMillis());
         notices.add(new Notice.SessionStarted(session.id(), session.ttlMillis(), open.metadata()));
         return new Outcome.SessionOpened(session.id(), session.ttlMillis());
     }
@@ -146,12 +147,12 @@ final class SessionCommands {
     Outcome changeUser(LogPosition position, Command.ChangeUser command) {
         UserChange change = command.change();
         User oldUser = access.find(change.name());
-        Outcome outcome = access.change(epoch.numberAt(position), change, sessions.size() > 0);
+        Outcome outcome =
+                access.change(epoch.numberAt(position), change, sessions.size() > 0, rules);
         if (change instanceof UserChange.Revoke) {
             List<Session> userSessions =
                     oldUser == null ? List.of() : sessions.ofUser(oldUser.id());
-            claims.denyWaits(
-                    position, access, rules.revokesPerUser() ? userSessions : sessions.all());
+            claims.denyWaits(position, access, rules.isLegacy() ? sessions.all() : userSessions);
         } else if (oldUser != null && access.find(oldUser.id()) == null) {
             claims.reports().recordRemovedUser(oldUser);
             end(position, sessions.ofUser(oldUser.id()), EndReason.SESSION_CLOSED);

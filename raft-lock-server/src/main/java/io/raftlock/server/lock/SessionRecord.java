@@ -35,30 +35,6 @@ public record SessionRecord(
         List<Recall> recalls,
         BigInteger discardedIds) {
 
-    /** Creates the record of an unauthenticated session. */
-    public SessionRecord(
-            SessionId id,
-            SessionSecret secret,
-            long ttlMillis,
-            ClientMetadata metadata,
-            long lastCommand,
-            long deadlineMillis,
-            long answeredUpTo,
-            List<Answer> answers) {
-        this(
-                id,
-                secret,
-                ttlMillis,
-                metadata,
-                User.ANYONE.id(),
-                lastCommand,
-                deadlineMillis,
-                answeredUpTo,
-                answers,
-                List.of(),
-                BigInteger.ZERO);
-    }
-
     /** The outcome of the request with the given number. */
     public record Answer(long number, Outcome outcome) {}
 }

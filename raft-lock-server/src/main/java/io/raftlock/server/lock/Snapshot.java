@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.Quota;
 
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The whole state at one position of the log. Immutable. Sessions and locks are in the order in
@@ -19,6 +20,8 @@ import java.util.List;
  * @param deferred the work that earlier log entries left for later ones
  * @param keyLimits the limits on the expiry of Redis keys
  * @param receipts the receipts of Redis commands, oldest first
+ * @param longestLeaseMillis the longest session TTL, detached hold or minimum hold that the cluster
+ *     has granted; 0 before format 9
  */
 public record Snapshot(
         long appliedIndex,
@@ -35,7 +38,8 @@ public record Snapshot(
         List<LockRecord> locks,
         Deferred deferred,
         KeyLimits keyLimits,
-        List<Receipt> receipts) {
+        List<Receipt> receipts,
+        long longestLeaseMillis) {
 
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
@@ -68,83 +72,58 @@ public record Snapshot(
      */
     public static final int DISCARDS_FORMAT = 8;
 
+    /**
+     * The oldest format under which a leader serves clients. Every supported release reads it. The
+     * rules of the formats before it are kept only to replay old logs.
+     */
+    public static final int OLDEST_WRITTEN_FORMAT = DISCARDS_FORMAT;
+
+    /** The format that made the defaults of users, forced releases and restores safe. */
+    public static final int SAFE_DEFAULTS_FORMAT = 9;
+
     /** The state before the first entry. */
-    public static final Snapshot EMPTY = new Snapshot(0, 0, 0, FIRST_FORMAT, List.of(), List.of());
+    public static final Snapshot EMPTY = empty(FIRST_FORMAT);
 
-    /**
-     * Creates a snapshot of a cluster that was never restored and does not know its members yet.
-     */
-    public Snapshot(
-            long appliedIndex,
-            long clockMillis,
-            long epochBase,
-            int format,
-            List<SessionRecord> sessions,
-            List<LockRecord> locks) {
-        this(appliedIndex, clockMillis, epochBase, 0, format, Membership.UNKNOWN, sessions, locks);
-    }
-
-    /** Creates a snapshot without users, quotas, resized semaphores or latches. */
-    public Snapshot(
-            long appliedIndex,
-            long clockMillis,
-            long epochBase,
-            long graceEndMillis,
-            int format,
-            Membership membership,
-            List<SessionRecord> sessions,
-            List<LockRecord> locks) {
-        this(
-                appliedIndex,
-                clockMillis,
-                epochBase,
-                graceEndMillis,
+    /** Returns the state of a cluster in that format in which nothing has happened. */
+    public static Snapshot empty(int format) {
+        return new Snapshot(
+                0,
+                0,
+                0,
+                0,
                 format,
-                membership,
+                Membership.UNKNOWN,
                 List.of(),
                 List.of(),
                 List.of(),
                 List.of(),
-                sessions,
-                locks);
-    }
-
-    /**
-     * Creates a snapshot of a cluster that has no deferred work and has never served a Redis key.
-     */
-    public Snapshot(
-            long appliedIndex,
-            long clockMillis,
-            long epochBase,
-            long graceEndMillis,
-            int format,
-            Membership membership,
-            List<User> users,
-            List<Quota> quotas,
-            List<SemaphoreLimit> limits,
-            List<LatchRecord> latches,
-            List<SessionRecord> sessions,
-            List<LockRecord> locks) {
-        this(
-                appliedIndex,
-                clockMillis,
-                epochBase,
-                graceEndMillis,
-                format,
-                membership,
-                users,
-                quotas,
-                limits,
-                latches,
-                sessions,
-                locks,
+                List.of(),
+                List.of(),
                 Deferred.NONE,
                 KeyLimits.NONE,
-                List.of());
+                List.of(),
+                0);
     }
 
     /** Returns an upper bound on all tokens granted up to this snapshot. */
     public long highestToken() {
         return epochBase + LogPosition.of(appliedIndex, LogPosition.MAX_BATCH - 1).value();
+    }
+
+    /**
+     * Returns {@link #longestLeaseMillis}. An older format has no such record, so its sessions and
+     * holds are scanned instead. Redis keys have a record of their own, in {@link #keyLimits}.
+     */
+    public long longestKnownLeaseMillis() {
+        if (format >= SAFE_DEFAULTS_FORMAT) {
+            return longestLeaseMillis;
+        }
+        return LongStream.concat(
+                        sessions.stream().mapToLong(SessionRecord::ttlMillis),
+                        locks.stream()
+                                .flatMap(lock -> lock.holds().stream())
+                                .mapToLong(Grant::reservedMillis))
+                .max()
+                .orElse(0);
     }
 }

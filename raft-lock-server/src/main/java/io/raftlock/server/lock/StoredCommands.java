@@ -35,14 +35,14 @@ final class StoredCommands {
 
     // -- semaphores
 
-    Outcome resize(LogPosition position, Session session, Request.ResizeWithLifetime resize) {
+    Outcome resize(LogPosition position, Session session, Request.ResizeSemaphore resize) {
         LockName name = resize.name();
         if (!RequestBounds.isCount(resize.permits())
                 || !RequestBounds.isDuration(resize.lifetimeMillis())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
         if (isUsedAsOtherKind(name, LockMode.Kind.SEMAPHORE)
-                || (rules.usesFormat6StorageRules() && latches.has(name))) {
+                || (!rules.isLegacy() && latches.has(name))) {
             return new Outcome.Refused(ErrorCode.WRONG_KIND);
         }
         SemaphoreLimit oldLimit = limits.find(name);
@@ -63,7 +63,7 @@ final class StoredCommands {
     }
 
     private @Nullable Outcome refusalForNewLimit(Session session, LockName name) {
-        if (!rules.usesFormat6StorageRules()) {
+        if (rules.isLegacy()) {
             return limits.isFull() ? new Outcome.Refused(ErrorCode.LIMIT_REACHED) : null;
         }
         return limits.hasShareFor(chargedClient(session))
@@ -85,11 +85,11 @@ final class StoredCommands {
         }
         boolean isSmaller = permits < lock.limit();
         locks.resize(name, permits, isInherited);
-        if (rules.refusesOversizedRequests()) {
+        if (!rules.isLegacy()) {
             waits.refuseOversized(name);
         }
         claims.admitWaiters(position, name);
-        if (isSmaller && rules.refusesOversizedRequests()) {
+        if (isSmaller && !rules.isLegacy()) {
             waits.refuseDeadlocked(position, name);
         }
     }
@@ -108,8 +108,7 @@ final class StoredCommands {
 
     // -- latches
 
-    Outcome countDown(
-            LogPosition position, Session session, Request.CountDownWithLifetime countDown) {
+    Outcome countDown(LogPosition position, Session session, Request.CountDown countDown) {
         LockName name = countDown.name();
         if (!RequestBounds.isCount(countDown.count())
                 || countDown.by() < 0
@@ -148,13 +147,10 @@ final class StoredCommands {
 
     private void store(
             Session session,
-            Request.CountDownWithLifetime countDown,
+            Request.CountDown countDown,
             @Nullable LatchRecord oldLatch,
             int remaining) {
-        if (oldLatch != null
-                && !oldLatch.isOpen()
-                && remaining == 0
-                && rules.usesFormat6StorageRules()) {
+        if (oldLatch != null && !oldLatch.isOpen() && remaining == 0 && !rules.isLegacy()) {
             // Reinsert the latch, so that its age for eviction counts from when it opens.
             latches.remove(countDown.name());
         }
@@ -174,7 +170,7 @@ final class StoredCommands {
      * format 6, this also stores the latch if it is new.
      */
     @Nullable ErrorCode refusalForLatch(LockName name, int count) {
-        if (!rules.usesFormat6StorageRules() && !latches.has(name)) {
+        if (rules.isLegacy() && !latches.has(name)) {
             if (!latches.makeRoom()) {
                 return ErrorCode.LIMIT_REACHED;
             }
@@ -307,7 +303,7 @@ final class StoredCommands {
     }
 
     private String chargedClient(Session session) {
-        return rules.usesFormat6StorageRules() ? session.usage().name() : "";
+        return rules.isLegacy() ? "" : session.usage().name();
     }
 
     private static Outcome tableFull(String tableName) {

@@ -11,8 +11,11 @@ import java.util.List;
  *     this id, so no session outlives the secret with which it was opened
  * @param secretHash empty for a user who authenticates with a certificate
  * @param rights the rights in the order in which they were granted
+ * @param requiresSecret whether a certificate with the user's name is refused. False for a user
+ *     without a secret, and for one whose secret was set before format 9
  */
-public record User(long id, String name, String secretHash, List<Right> rights) {
+public record User(
+        long id, String name, String secretHash, List<Right> rights, boolean requiresSecret) {
     private static final String ANYONE_NAME = "anyone";
 
     /**
@@ -24,6 +27,11 @@ public record User(long id, String name, String secretHash, List<Right> rights) 
 
     public User {
         rights = List.copyOf(rights);
+    }
+
+    /** Creates a user who may authenticate with a certificate. */
+    public User(long id, String name, String secretHash, List<Right> rights) {
+        this(id, name, secretHash, rights, false);
     }
 
     /**
@@ -49,6 +57,6 @@ public record User(long id, String name, String secretHash, List<Right> rights) 
     }
 
     User with(List<Right> newRights) {
-        return new User(id, name, secretHash, newRights);
+        return new User(id, name, secretHash, newRights, requiresSecret);
     }
 }

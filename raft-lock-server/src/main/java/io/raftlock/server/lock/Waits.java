@@ -27,7 +27,7 @@ final class Waits {
     /** Returns a refusal if the claim asks for more permits than there are, or null. */
     Outcome.@Nullable Refused refusalForSize(Claim claim) {
         LockMode mode = claim.lock().mode();
-        if (mode.kind() != LockMode.Kind.SEMAPHORE || !rules.refusesOversizedRequests()) {
+        if (mode.kind() != LockMode.Kind.SEMAPHORE || rules.isLegacy()) {
             return null;
         }
         int limit = locks.limitOf(claim.name(), mode);
@@ -64,7 +64,7 @@ final class Waits {
         List<Deadlocks.Link> cycle = List.of();
         // Deadlocks.findCycle assumes that lock sets can be bypassed. Older log formats forbid
         // bypasses, so they need the legacy search.
-        if (rules.letsHoldersBypassSets()) {
+        if (!rules.isLegacy()) {
             if (holdsAnything) {
                 cycle = Deadlocks.findCycle(claim, locks, blocked, budget.search());
             }

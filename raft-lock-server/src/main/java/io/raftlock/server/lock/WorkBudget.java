@@ -32,7 +32,7 @@ final class WorkBudget {
 
     /** Returns how many more claims may be granted or expired. */
     int changesLeft() {
-        return rules.boundsWorkPerEntry() ? Math.max(0, remainingChanges) : Integer.MAX_VALUE;
+        return rules.isLegacy() ? Integer.MAX_VALUE : Math.max(0, remainingChanges);
     }
 
     /** Charges for a grant or expiry of the claim. Returns false if the budget is exhausted. */

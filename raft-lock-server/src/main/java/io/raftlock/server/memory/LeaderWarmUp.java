@@ -64,7 +64,7 @@ public final class LeaderWarmUp {
 
     private void simulateFailover() {
         call(
-                new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION),
+                new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION),
                 Response.Welcome.class);
         log.lead();
         Request open = new Request.OpenSession(SECRET, TTL_MILLIS, new ClientMetadata("", "", 0));

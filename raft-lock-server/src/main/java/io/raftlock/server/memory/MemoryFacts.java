@@ -28,8 +28,8 @@ final class MemoryFacts implements NodeFacts, Administration {
     }
 
     @Override
-    public Response welcome(int version) {
-        return new Response.Welcome(version, MemoryLog.MEMBER);
+    public String nodeId() {
+        return MemoryLog.MEMBER;
     }
 
     @Override

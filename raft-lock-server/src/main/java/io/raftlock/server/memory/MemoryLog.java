@@ -41,8 +41,7 @@ public final class MemoryLog implements ReplicatedLog {
     private final Queue<Proposal> pendingProposals = new ArrayDeque<>();
 
     /** Guarded by its own monitor. */
-    private final LockStateMachine state =
-            new LockStateMachine(new Snapshot(0, 0, 0, Formats.NEWEST, List.of(), List.of()));
+    private final LockStateMachine state = new LockStateMachine(Snapshot.empty(Formats.NEWEST));
 
     private volatile Leadership leadership = new Leadership("FOLLOWER", 0, false, "");
     private LogListener listener = new LogListener() {};

@@ -18,7 +18,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         members = List.copyOf(members);
     }
 
-    /** Describes a cluster of an older version, which does not report its progress. */
+    /** Describes a cluster by its members alone. */
     public ClusterHealth(List<MemberView> members) {
         this(members, new Response.Progress("", 0, List.of(), 0));
     }

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftlock.server.lock.AgeScan;
 import io.raftlock.server.lock.Inventory;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.thread.Daemons;
 
@@ -39,6 +40,9 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
     private final ReplicatedLog log;
     private volatile Optional<LockAges> latest = Optional.empty();
     private @Nullable AgeScan lastScan;
+
+    /** The applied index at which the last finished scan began. */
+    private long scannedIndex = -1;
 
     public LockAgeWatch(ReplicatedLog log) {
         this.log = log;
@@ -77,13 +81,19 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
     }
 
     private LockAges measure(AgeScan scan) throws InterruptedException {
-        if (lastScan != null) {
-            scan.follow(lastScan);
+        long index = log.read(LockStateMachine::appliedIndex);
+        if (lastScan != null && index == scannedIndex) {
+            scan.repeat(lastScan);
+        } else {
+            if (lastScan != null) {
+                scan.follow(lastScan);
+            }
+            while (scan.advance(this::read)) {
+                Thread.sleep(BATCH_PAUSE_MILLIS);
+            }
         }
         lastScan = scan;
-        while (scan.advance(this::read)) {
-            Thread.sleep(BATCH_PAUSE_MILLIS);
-        }
+        scannedIndex = index;
         return new LockAges(scan.holdMillis(), scan.waitMillis());
     }
 

@@ -25,7 +25,7 @@ import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.StoredEntry;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.server.logging.LogQueue;
+import io.raftlock.server.logging.NodeLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +134,7 @@ public final class ServerMetrics implements AutoCloseable {
         functionCounter(
                 "raftlock.log.lines.dropped",
                 "Log lines dropped because the log output was too slow",
-                metrics -> (double) LogQueue.SHARED.dropped());
+                metrics -> (double) NodeLog.QUEUE.dropped());
         registerLockMetrics();
         registerStoredStateGauges();
         new JvmMemoryMetrics().bindTo(registry);

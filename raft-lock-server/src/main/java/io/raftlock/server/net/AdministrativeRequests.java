@@ -20,8 +20,10 @@ import io.raftlock.server.log.Verdict;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -43,9 +45,6 @@ final class AdministrativeRequests {
      * names.
      */
     private static final int MAX_QUOTAS_PER_PAGE = 50;
-
-    /** Marks a forced release that is not restricted to one session's holds. */
-    static final SessionId ANY_SESSION = new SessionId(0);
 
     private final Administration administration;
     private final Permissions permissions;
@@ -79,11 +78,7 @@ final class AdministrativeRequests {
                 handler);
     }
 
-    void forceRelease(
-            ClientConnection connection,
-            RequestFrame frame,
-            Request.ForceRelease force,
-            SessionId session) {
+    void forceRelease(ClientConnection connection, RequestFrame frame, Request.ForceRelease force) {
         LockName name = force.name();
         // Locks that were acquired together are also released together.
         List<LockName> affectedLocks =
@@ -100,7 +95,7 @@ final class AdministrativeRequests {
                                 List.of(name));
         Command command =
                 new Command.ForceRelease(
-                        name, force.token(), force.graceMillis(), force.reason(), session);
+                        name, force.token(), force.graceMillis(), force.reason(), force.session());
         authorize(
                 connection,
                 frame,
@@ -109,7 +104,7 @@ final class AdministrativeRequests {
                 call ->
                         call.propose(
                                 call.withAttribution(command, force.reason()),
-                                AuditText.of(force, session)));
+                                AuditText.of(force)));
     }
 
     void forceDelete(ClientConnection connection, RequestFrame frame, Request.ForceDelete delete) {
@@ -162,7 +157,7 @@ final class AdministrativeRequests {
             // Only the leader is sure to have the current rights.
             connection.send(callId, answers.notLeader());
         } else if (reliesOnCredentials && permissions.isUnknown(caller)) {
-            connection.send(callId, permissions.denied(caller, caller.authenticationFailure()));
+            connection.send(callId, permissions.unauthenticated(caller));
         } else {
             connection.send(
                     callId,
@@ -224,10 +219,9 @@ final class AdministrativeRequests {
                     });
         }
 
-        /** Attaches the actor and the reason for the history, if the log format supports it. */
+        /** Attaches the actor and the reason for the history. */
         Command withAttribution(Command command, String reason) {
-            Command attributed = new Command.Attributed(actor, reason, command);
-            return format.supports(attributed.requiredFormat()) ? attributed : command;
+            return new Command.Attributed(actor, reason, command);
         }
 
         void changeUser(UserChange change) {
@@ -298,10 +292,7 @@ final class AdministrativeRequests {
         }
 
         void listQuotas(Request.ListQuotas listRequest) {
-            answer(
-                    log.isLeading()
-                            ? quotaPage(listRequest.skip(), connection.version())
-                            : answers.notLeader());
+            answer(log.isLeading() ? quotaPage(listRequest.skip()) : answers.notLeader());
         }
 
         void endSession(Request.EndSession end) {
@@ -373,15 +364,11 @@ final class AdministrativeRequests {
         }
     }
 
-    /**
-     * Returns a page of quotas, omitting those that the client's protocol version cannot decode.
-     */
-    private Response quotaPage(int skip, int version) {
+    private Response quotaPage(int skip) {
         List<QuotaUsage> replicatedUsage =
                 log.read(
                         state ->
                                 state.quotas().table().all().stream()
-                                        .filter(quota -> quota.resource().version() <= version)
                                         .skip(Math.max(0, skip))
                                         .limit(MAX_QUOTAS_PER_PAGE)
                                         .map(
@@ -401,7 +388,8 @@ final class AdministrativeRequests {
     }
 
     /** Returns the users whose names follow {@code cursor}, as many as fit in one response. */
-    private Response.Users userPage(String cursor) {
+    private Response userPage(String cursor) {
+        Set<String> secretOnly = new HashSet<>();
         List<Response.User> users = new ArrayList<>();
         int bytes = 0;
         for (User user : log.read(state -> state.access().after(cursor, MAX_USERS_PER_PAGE))) {
@@ -410,8 +398,12 @@ final class AdministrativeRequests {
                 break;
             }
             users.add(Answers.user(user));
+            if (user.requiresSecret()) {
+                secretOnly.add(user.name());
+            }
         }
-        return new Response.Users(users);
+        Response.Users page = new Response.Users(users);
+        return secretOnly.isEmpty() ? page : new Response.MarkedUsers(page, secretOnly);
     }
 
     private static int size(User user) {

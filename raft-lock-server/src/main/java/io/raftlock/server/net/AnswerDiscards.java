@@ -3,7 +3,6 @@ package io.raftlock.server.net;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 
@@ -49,9 +48,7 @@ final class AnswerDiscards {
         boolean needsRoom =
                 state.footprintBytes() >= limitBytes - limitBytes / LIMIT_PER_HEADROOM
                         && state.uncompactedFootprintBytes() >= limitBytes;
-        return needsRoom && state.format() >= Snapshot.DISCARDS_FORMAT
-                ? state.requests().withOldAnswers(MAX_IN_FLIGHT)
-                : List.of();
+        return needsRoom ? state.requests().withOldAnswers(MAX_IN_FLIGHT) : List.of();
     }
 
     /** Starts discarding if it is due, and continues until there is room or nothing is left. */

@@ -1,6 +1,5 @@
 package io.raftlock.server.net;
 
-import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
@@ -114,17 +113,10 @@ final class Answers {
         }
         long clockMillis = clock.clusterMillis();
         List<Response.Recall> recallResponses = new ArrayList<>();
-        boolean isVersion1 = OlderVersions.isVersion1(connection);
         for (Recall recall : recalls(state, request, clockMillis)) {
-            if (recall.isEnforced() && isVersion1) {
-                // The hold was released by force. A version 1 client checks endedAcquireNumbers
-                // only for waiting acquires, so it needs a separate push.
-                Response ended =
-                        new Response.HoldEnded(recall.number(), recall.token(), EndReason.FORCED);
-                connection.add(new ResponseFrame(ResponseFrame.PUSH, ended));
-            } else if (recall.isEnforced()) {
+            if (recall.isEnforced()) {
                 endedAcquireNumbers.add(recall.number());
-            } else if (!isVersion1) {
+            } else {
                 recallResponses.add(recall(recall, ""));
             }
         }
@@ -166,7 +158,7 @@ final class Answers {
                         .filter(recall -> !recall.isEnforced())
                         .toList();
         int pageSize = facts.limits().recallsPerKeepAlive();
-        if (pendingRecalls.size() <= pageSize || OlderVersions.isVersion1(connection)) {
+        if (pendingRecalls.size() <= pageSize) {
             return;
         }
         for (int pageStart = 0; pageStart < pendingRecalls.size(); pageStart += pageSize) {
@@ -180,7 +172,12 @@ final class Answers {
     }
 
     Response.Recall recall(Recall recall, String reason) {
-        long remainingMillis = Math.max(1, recall.graceEndMillis() - clock.clusterMillis());
+        long remainingMillis =
+                recall.isImmediate()
+                        ? Response.Recall.AT_ONCE
+                        : Math.max(
+                                Response.Recall.AT_ONCE,
+                                recall.graceEndMillis() - clock.clusterMillis());
         return new Response.Recall(
                 recall.number(), recall.token(), recall.isForced() ? remainingMillis : 0, reason);
     }

@@ -4,7 +4,6 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
-import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 
 import java.util.Locale;
@@ -14,15 +13,17 @@ import java.util.Optional;
 final class AuditText {
     private AuditText() {}
 
-    static String of(Request.ForceRelease force, SessionId session) {
-        return "freed \"%s\" by force (%s%s, grace %d ms)%s"
+    static String of(Request.ForceRelease force) {
+        return "freed \"%s\" by force (%s%s, %s)%s"
                 .formatted(
                         force.name(),
                         force.token() == 0 ? "all holds" : "token " + force.token(),
-                        session.equals(AdministrativeRequests.ANY_SESSION)
+                        force.session().equals(Request.ForceRelease.ANY_SESSION)
                                 ? ""
-                                : " of session " + session,
-                        force.graceMillis(),
+                                : " of session " + force.session(),
+                        force.graceMillis() == Request.ForceRelease.UNTIL_HEARD
+                                ? "once the holder has heard"
+                                : "grace " + force.graceMillis() + " ms",
                         because(force.reason()));
     }
 

@@ -13,14 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @param certificateName the common name of the client certificate, or empty
  * @param loginName the user name sent with a secret, or empty
  * @param secretHash the hash of that secret; the secret itself is not kept
+ * @param needsUser whether the node that it has connected to is {@linkplain NodeFacts#isClosed
+ *     closed}
  */
-record Caller(String address, String certificateName, String loginName, String secretHash) {
+record Caller(
+        String address,
+        String certificateName,
+        String loginName,
+        String secretHash,
+        boolean needsUser) {
 
-    static Caller of(String address, String certificateName, @Nullable Login login) {
+    static Caller of(
+            String address, String certificateName, @Nullable Login login, boolean needsUser) {
         return login == null
-                ? new Caller(address, certificateName, "", "")
+                ? new Caller(address, certificateName, "", "", needsUser)
                 : new Caller(
-                        address, certificateName, login.user(), Login.hash(login.secret().strip()));
+                        address,
+                        certificateName,
+                        login.user(),
+                        Login.hash(login.secret().strip()),
+                        needsUser);
     }
 
     /**
@@ -29,14 +41,22 @@ record Caller(String address, String certificateName, String loginName, String s
      */
     @Nullable User authenticate(Access access) {
         if (!access.isOn()) {
-            return User.ANYONE;
+            return isShutOut(access) ? null : User.ANYONE;
         }
         if (hasSecret()) {
             User user = access.find(loginName);
             return user != null && user.secretHash().equals(secretHash) ? user : null;
         }
         User certificateUser = certificateName.isEmpty() ? null : access.find(certificateName);
-        return certificateUser == null ? access.find(User.ANYONE.id()) : certificateUser;
+        if (certificateUser == null) {
+            return access.find(User.ANYONE.id());
+        }
+        return certificateUser.requiresSecret() ? null : certificateUser;
+    }
+
+    /** Whether the caller is refused because the cluster has no users yet. */
+    boolean isShutOut(Access access) {
+        return needsUser && access.isEmpty();
     }
 
     boolean hasSecret() {
@@ -63,7 +83,7 @@ record Caller(String address, String certificateName, String loginName, String s
         }
         return certificateName.isEmpty()
                 ? "the cluster requires authentication: give the client credentials"
-                : "the certificate belongs to \"%s\", who is not a user of the cluster: add this user"
+                : "the certificate belongs to \"%s\", who is not a user of the cluster or has a secret: add this user with --certificate, or give the client the secret"
                         .formatted(certificateName);
     }
 }

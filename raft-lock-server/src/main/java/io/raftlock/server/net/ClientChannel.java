@@ -21,20 +21,21 @@ public interface ClientChannel {
     /** Sets whether the client can do without this connection, so that a full port may close it. */
     default void setSpare(boolean isSpare) {}
 
-    /** Queues a frame for the next flush. */
+    /** Queues a frame for the next flush. If it cannot be encoded, throws and queues nothing. */
     void add(ResponseFrame frame);
 
     /** Asks the event loop to write the queued frames. */
     void flush();
 
-    /** Writes the queued frames on the calling thread. */
-    void flushNow();
+    /** Writes the queued frames, on the calling thread if the transport can. */
+    default void flushNow() {
+        flush();
+    }
 
-    /**
-     * Returns the number of responses written, excluding pushes (unsolicited messages). The count
-     * may wrap around.
-     */
-    int answersWritten();
+    /** Returns how many bytes wait for the client to read them. */
+    default long bufferedBytes() {
+        return 0;
+    }
 
     /**
      * Schedules the task on the event loop. The task does not run if the node stops first.

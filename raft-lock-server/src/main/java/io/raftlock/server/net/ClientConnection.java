@@ -7,19 +7,23 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.relay.RelayLink;
 import io.raftlock.server.session.NodeClock;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The protocol state of one client connection. Owned by its event loop, except for the attached
  * session, which the apply thread sets after opening a session.
  */
 public final class ClientConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final long HELLO_TIMEOUT_MILLIS = 10_000;
 
     /**
@@ -36,6 +40,9 @@ public final class ClientConnection {
      */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
+    /** A keep-alive's answer waits behind at most this much, and one more answer to a query. */
+    private static final int MAX_BACKLOG_BYTES = 256 << 10;
+
     private record Attachment(SessionId session, SessionPresence presence) {}
 
     private final RequestRouter router;
@@ -47,9 +54,7 @@ public final class ClientConnection {
     private final Runnable onIdentified;
 
     /** Set by the handshake, before any request is routed. */
-    private volatile Caller caller = new Caller("", "", "", "");
-
-    private volatile int version = ProtocolLimits.VERSION;
+    private volatile Caller caller = new Caller("", "", "", "", true);
 
     /** Cancels the current timer: first the Hello timeout, later the idle check. */
     private Runnable cancelTimer;
@@ -57,7 +62,7 @@ public final class ClientConnection {
     private boolean wasActiveSinceIdleCheck;
     private boolean hasReceivedHello;
     private boolean mayAuthenticate;
-    private int requestsReceived;
+    private final AtomicInteger unanswered = new AtomicInteger();
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
 
@@ -95,11 +100,6 @@ public final class ClientConnection {
         return caller;
     }
 
-    /** Returns the negotiated protocol version. */
-    int version() {
-        return version;
-    }
-
     /** Schedules the task on the event loop. The task does not run if the node stops first. */
     void schedule(Runnable task, long delayMillis) {
         channel.schedule(task, delayMillis);
@@ -111,7 +111,20 @@ public final class ClientConnection {
 
     /** Queues a frame for the next flush. */
     void add(ResponseFrame frame) {
-        channel.add(OlderVersions.adapt(version, frame));
+        if (!frame.isPush()) {
+            unanswered.decrementAndGet();
+        }
+        try {
+            channel.add(frame);
+        } catch (RuntimeException unwritable) {
+            // Fail only this connection: the calling thread may be the apply thread.
+            LOG.warn(
+                    "closed the connection from {}: a response of type {} cannot be encoded",
+                    channel.address(),
+                    frame.response().kind(),
+                    unwritable);
+            close();
+        }
     }
 
     void flush() {
@@ -139,6 +152,11 @@ public final class ClientConnection {
             onBusyRefusal.run();
         }
         add(frame);
+    }
+
+    /** Whether so much waits for the client that it gets no further answers to queries. */
+    boolean isBacklogged() {
+        return isClosed || channel.bufferedBytes() > MAX_BACKLOG_BYTES;
     }
 
     long move() {
@@ -232,11 +250,17 @@ public final class ClientConnection {
         router.closed(this);
     }
 
+    /** Like {@link #closed}, but requests that have not left this node never do. */
+    public void abort() {
+        allRead();
+        endRelay(false);
+        closed();
+    }
+
     /** Takes the place of the handshake, which the client has made with the relaying node. */
     void greetRelayed(StreamHeader header) {
         isRelayed = true;
         hasReceivedHello = true;
-        version = header.version();
         move = header.move();
         caller = header.caller();
         cancelTimer.run();
@@ -273,7 +297,12 @@ public final class ClientConnection {
         RelayedCalls calls = new RelayedCalls(this, link);
         relay = calls;
         return calls.open(
-                new StreamHeader(request.term(), request.move(), version, isEncrypted(), caller));
+                new StreamHeader(
+                        request.term(),
+                        request.move(),
+                        ProtocolLimits.NEWEST_VERSION,
+                        isEncrypted(),
+                        caller));
     }
 
     /** Returns whether the request has been passed on to the leader. */
@@ -298,7 +327,7 @@ public final class ClientConnection {
         if (current != null && !(frame.request() instanceof Request.StandBy)) {
             current.presence().messageReceived(this, clock.leaderNanos());
         }
-        int inFlight = ++requestsReceived - channel.answersWritten();
+        int inFlight = unanswered.incrementAndGet();
         if (frame.unsupportedField() != 0) {
             refuse(
                     frame,
@@ -339,37 +368,21 @@ public final class ClientConnection {
         if (!(frame.request() instanceof Request.Hello hello)) {
             throw new ProtocolException("the first frame must be Hello");
         }
-        hasReceivedHello = true;
-        cancelTimer.run();
-        scheduleIdleCheck();
-        int commonVersion = Math.min(hello.maxVersion(), ProtocolLimits.NEWEST_VERSION);
-        if (ProtocolLimits.VERSION <= commonVersion && hello.minVersion() <= commonVersion) {
-            version = commonVersion;
-            if (version >= Request.Kind.AUTHENTICATE.version()) {
-                announceCluster();
-            }
-            if (version >= Request.Kind.RELAY.version()) {
-                router.announceRoutes(this);
-            }
+        int version = ProtocolLimits.NEWEST_VERSION;
+        if (hello.minVersion() <= version && version <= hello.maxVersion()) {
+            hasReceivedHello = true;
+            cancelTimer.run();
+            scheduleIdleCheck();
+            router.introduceTo(this);
             greet(frame.callId(), hello.login());
         } else {
             refuse(
                     frame,
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "this node speaks protocol versions %d to %d, the client %d to %d"
-                            .formatted(
-                                    ProtocolLimits.VERSION,
-                                    ProtocolLimits.NEWEST_VERSION,
-                                    hello.minVersion(),
-                                    hello.maxVersion()));
+                    hello.maxVersion() < version
+                            ? RefusalText.CLIENT_TOO_OLD
+                            : RefusalText.CLIENT_TOO_NEW);
             schedule(this::close, CLOSE_DELAY_MILLIS);
-        }
-    }
-
-    private void announceCluster() {
-        ClusterIdentity identity = router.identity();
-        if (!identity.equals(ClusterIdentity.UNKNOWN)) {
-            add(new ResponseFrame(ResponseFrame.PUSH, identity));
         }
     }
 
@@ -378,7 +391,7 @@ public final class ClientConnection {
      * caller.
      */
     void authenticate(RequestFrame frame, Login login) {
-        if (mayAuthenticate && version >= Request.Kind.AUTHENTICATE.version()) {
+        if (mayAuthenticate) {
             greet(frame.callId(), login);
         } else {
             refuse(
@@ -390,12 +403,12 @@ public final class ClientConnection {
 
     private void greet(long callId, @Nullable Login login) {
         mayAuthenticate = login == null;
-        caller = Caller.of(channel.address(), channel.certificateName(), login);
+        caller = Caller.of(channel.address(), channel.certificateName(), login, router.isClosed());
         if (router.isAuthenticated(caller)) {
             onIdentified.run();
         }
         Response refusal = router.refusalIfBadCredentials(caller);
-        send(callId, refusal == null ? router.welcome(version) : refusal);
+        send(callId, refusal == null ? router.welcome() : refusal);
         if (refusal != null) {
             schedule(this::close, CLOSE_DELAY_MILLIS);
         }

@@ -1,25 +1,22 @@
 package io.raftlock.server.net;
 
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.ssl.SslHandler;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.ConnectionLog;
-import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Carries a {@link ClientConnection} over a Netty channel. Owned by the channel's event loop. */
@@ -28,19 +25,23 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
     static final ConnectionLog CONNECTION_LOG = new ConnectionLog("client port");
 
     private final ConnectionLimit limit;
+    private final BufferMeter meter;
     private final Function<ClientChannel, ClientConnection> connectionFactory;
     private @Nullable ClientConnection connection;
     private boolean hasFailed;
 
     ClientHandler(
-            ConnectionLimit limit, Function<ClientChannel, ClientConnection> connectionFactory) {
+            ConnectionLimit limit,
+            BufferMeter meter,
+            Function<ClientChannel, ClientConnection> connectionFactory) {
+        this.meter = meter;
         this.limit = limit;
         this.connectionFactory = connectionFactory;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        connection = connectionFactory.apply(new NettyChannel(ctx.channel()));
+        connection = connectionFactory.apply(new NettyChannel(ctx.channel(), limit, meter));
     }
 
     @Override
@@ -101,66 +102,5 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
             connection.flushNow();
         }
         CONNECTION_LOG.close(ctx.channel(), message);
-    }
-
-    private final class NettyChannel implements ClientChannel {
-        private final Channel channel;
-        private final Outbox outbox;
-        private final AtomicInteger answersWritten = new AtomicInteger();
-
-        NettyChannel(Channel channel) {
-            this.channel = channel;
-            outbox = new Outbox(channel, answersWritten::incrementAndGet);
-        }
-
-        @Override
-        public String address() {
-            return Origin.of(channel).address();
-        }
-
-        @Override
-        public String certificateName() {
-            return Origin.of(channel).certificateName();
-        }
-
-        @Override
-        public boolean isEncrypted() {
-            return channel.pipeline().get(SslHandler.class) != null;
-        }
-
-        @Override
-        public void setSpare(boolean isSpare) {
-            limit.setSpare(channel, isSpare);
-        }
-
-        @Override
-        public void add(ResponseFrame frame) {
-            outbox.add(frame);
-        }
-
-        @Override
-        public void flush() {
-            outbox.flush();
-        }
-
-        @Override
-        public void flushNow() {
-            outbox.flushNow();
-        }
-
-        @Override
-        public int answersWritten() {
-            return answersWritten.get();
-        }
-
-        @Override
-        public Runnable schedule(Runnable task, long delayMillis) {
-            return Sockets.schedule(channel, task, delayMillis);
-        }
-
-        @Override
-        public void close() {
-            channel.close();
-        }
     }
 }

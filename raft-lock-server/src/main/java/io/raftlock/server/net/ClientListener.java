@@ -9,10 +9,13 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.logging.LogThrottle;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
@@ -138,34 +141,31 @@ public final class ClientListener implements AutoCloseable {
         return busyRefusalCount.get();
     }
 
-    /**
-     * Adopts an in-process channel that a gateway opened for one of its callers, and serves it like
-     * an accepted connection. Must be called on the channel's event loop, before the channel is
-     * active.
-     *
-     * @param certificateName the common name of the caller's verified certificate, or empty
-     */
-    public void adopt(Channel channel, String address, String certificateName) {
-        channel.attr(Origin.FORWARDED).set(new Origin(address, certificateName));
-        accept(channel, System.nanoTime());
-    }
-
     void accept(Channel channel, long nowNanos) {
         FrontEnd currentFrontEnd = frontEnd;
         acceptedCount.incrementAndGet();
         if (currentFrontEnd == null) {
             channel.close();
         } else if (limit.admit(channel, nowNanos)) {
+            BufferMeter meter =
+                    new BufferMeter(
+                            BufferBudget.OF_PROCESS,
+                            channel,
+                            ClientHandler.CONNECTION_LOG,
+                            ProtocolLimits.MAX_FRAME_BYTES);
             addHandlers(
                     channel,
                     new Backpressure(ClientHandler.CONNECTION_LOG),
                     new ClientHandler(
                             limit,
+                            meter,
                             clientChannel ->
                                     currentFrontEnd.open(
                                             clientChannel,
                                             busyRefusalCount::incrementAndGet,
                                             () -> limit.trust(channel))));
+            // With short turns, a crowd that floods the port delays a keep-alive by little.
+            meter.install(channel.pipeline(), /* readsPerTurn= */ 1);
         } else {
             boolean isAtLimit = limit.count() >= maxConnections;
             if (isAtLimit) {
@@ -206,19 +206,18 @@ public final class ClientListener implements AutoCloseable {
     private void addHandlers(
             Channel channel, ChannelHandler stallGuard, ChannelHandler requestHandler) {
         ChannelPipeline pipeline = channel.pipeline();
-        if (!channel.hasAttr(Origin.FORWARDED)) {
-            // On a TLS port, the first handler starts the handshake. If it rejects a plaintext
-            // client, the request handler is replaced by one that explains the refusal.
-            pipeline.addLast(
-                    tls == null
-                            ? new PlainPort("client port")
-                            : tls.entrance(
-                                    plainPipeline ->
-                                            plainPipeline.replace(
-                                                    requestHandler,
-                                                    null,
-                                                    RefusedConnection.tlsRequired())));
-        }
+
+        // On a TLS port, the first handler starts the handshake. If it rejects a plaintext
+        // client, the request handler is replaced by one that explains the refusal.
+        pipeline.addLast(
+                tls == null
+                        ? new PlainPort("client port")
+                        : tls.entrance(
+                                plainPipeline ->
+                                        plainPipeline.replace(
+                                                requestHandler,
+                                                null,
+                                                RefusedConnection.tlsRequired())));
         FramePipeline.addServerHandlers(pipeline);
         pipeline.addLast(stallGuard, requestHandler);
     }

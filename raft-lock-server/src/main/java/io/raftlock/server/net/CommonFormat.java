@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Tracks the newest log format that all members can read. For use by any thread. */
 final class CommonFormat {
+    static final Response.Refused NOT_YET =
+            new Response.Refused(ErrorCode.BUSY, RefusalText.FORMAT_UNKNOWN);
+
     /**
      * The time allowed for a new leader to learn which formats the members support. Their formats
      * are unknown when a cluster first starts, so during this period clients are told to retry
@@ -52,16 +55,14 @@ final class CommonFormat {
 
     /** Returns why the command cannot be proposed, or null if it can. */
     Response.@Nullable Refused refusalIfUnsupported(Command command) {
-        return refusalIfUnsupported(command.requiredFormat());
-    }
-
-    /** Returns why the given format cannot be used, or null if it can. */
-    Response.@Nullable Refused refusalIfUnsupported(int format) {
-        if (supports(format)) {
+        if (!supports(Snapshot.OLDEST_WRITTEN_FORMAT)) {
+            return NOT_YET;
+        }
+        if (supports(command.requiredFormat())) {
             return null;
         }
         return clock.nanos() - leaderSinceNanos < DISCOVERY_PERIOD_NANOS
-                ? new Response.Refused(ErrorCode.BUSY, RefusalText.FORMAT_UNKNOWN)
+                ? NOT_YET
                 : new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, RefusalText.NODE_TOO_OLD);
     }
 }

@@ -2,7 +2,6 @@ package io.raftlock.server.net;
 
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
 
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Batches linearizable reads so that they share a leadership confirmation. A read joins the next
@@ -26,10 +25,7 @@ final class ConfirmedReads {
      *
      * @param query computes the response, or returns null if it has arranged another way to respond
      */
-    record Read(
-            ClientConnection connection,
-            long callId,
-            Function<LockStateMachine, @Nullable Response> query) {}
+    record Read(ClientConnection connection, long callId, Supplier<@Nullable Response> query) {}
 
     private final ReplicatedLog log;
     private final Answers answers;
@@ -81,7 +77,7 @@ final class ConfirmedReads {
     private void answer(List<Read> batch, boolean isConfirmed) {
         Set<ClientConnection> connectionsToFlush = new LinkedHashSet<>();
         for (Read read : batch) {
-            Response response = isConfirmed ? log.read(read.query()) : answers.notLeader();
+            Response response = isConfirmed ? read.query().get() : answers.notLeader();
             if (response != null) {
                 read.connection().add(new ResponseFrame(read.callId(), response));
                 connectionsToFlush.add(read.connection());

@@ -106,14 +106,13 @@ final class ConnectedSessions implements LastHeard {
     }
 
     /**
-     * Queues a recall (a request to give up a hold) if the session has a connection whose protocol
-     * version supports recalls.
+     * Queues a recall (a request to give up a hold) if the session has a connection.
      *
      * @param flush flushes the connection, immediately or as part of a batch
      */
     void recall(SessionId session, Response.Recall recall, Consumer<ClientConnection> flush) {
         ClientConnection connection = connectionOf(session);
-        if (connection != null && !OlderVersions.isVersion1(connection)) {
+        if (connection != null) {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
             flush.accept(connection);
         }

@@ -1,5 +1,7 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.Login;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
@@ -8,14 +10,20 @@ import io.raftlock.server.lock.Notice;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.session.NodeClock;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /** The client-facing part of a node. Receives log events on the apply thread. */
 public final class FrontEnd {
+    /** Why a {@linkplain NodeFacts#isClosed closed} node refuses everybody at first. */
+    public static final String NO_USERS =
+            "the cluster serves only its users, and has none yet: add the first with \"raft-lock users add NAME --admin\"";
+
     private final ConnectedSessions sessions;
     private final NodeClock clock;
     private final PendingFlushes flushes = new PendingFlushes();
@@ -78,15 +86,40 @@ public final class FrontEnd {
      *
      * @param maxStreams how many clients each other member may relay to this node
      */
-    public RelayHost enableRelays(int maxStreams) {
+    public RelayHost enableRelays(int maxStreams, BufferBudget budget) {
         // The node with the socket counts the refusals.
         Relays enabled =
                 new Relays(
-                        router.enableRoutes(),
+                        router.routes(),
+                        budget,
                         maxStreams,
                         (channel, onIdentified) -> open(channel, () -> {}, onIdentified));
         relays = enabled;
         return enabled;
+    }
+
+    /**
+     * Asks another member one question on a caller's behalf, over the relay link. The result
+     * completes on any thread, at worst with {@link Response.Unknown}.
+     *
+     * @param member the member's client address
+     */
+    public CompletableFuture<Response> askMember(
+            String member,
+            String address,
+            String certificateName,
+            @Nullable Login login,
+            Request request) {
+        return router.routes()
+                .ask(
+                        member,
+                        Caller.of(address, certificateName, login, router.isClosed()),
+                        request);
+    }
+
+    /** Whether these credentials identify a user that this node knows. */
+    public boolean knowsCaller(String certificateName, @Nullable Login login) {
+        return router.isAuthenticated(Caller.of("", certificateName, login, router.isClosed()));
     }
 
     private void announceTerm(long term) {

@@ -24,7 +24,7 @@ public final class InMemoryConnection implements AutoCloseable {
     public void open(FrontEnd frontEnd) throws Exception {
         FramePipeline.addClientHandlers(client.pipeline());
         listener.open(frontEnd);
-        listener.adopt(server, "", "");
+        listener.accept(server, /* nowNanos= */ 0);
         server.register();
     }
 

@@ -15,20 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** Serves queries about locks and sessions on the leader. For use by any thread. */
 final class Inspections {
-    /** The first protocol version whose clients are told when each wait began. */
-    private static final int WAIT_TIMES_VERSION = 3;
 
-    /** The last protocol version whose clients ping by describing {@link #PING_LOCK}. */
-    private static final int LAST_PING_LOCK_VERSION = 5;
+    private static final Response TOO_MANY = Answers.refused(ErrorCode.BUSY);
 
-    private static final LockName PING_LOCK = new LockName("ping");
-
+    private final ConfirmedReads reads;
     private final ReplicatedLog log;
     private final NodeClock clock;
     private final Permissions permissions;
@@ -51,6 +47,7 @@ final class Inspections {
         this.administration = administration;
         this.answers = answers;
         this.acquireTimes = acquireTimes;
+        reads = new ConfirmedReads(log, answers);
     }
 
     /**
@@ -66,17 +63,29 @@ final class Inspections {
      * report a stale holder.
      */
     void handle(ClientConnection connection, RequestFrame frame, Function<View, Response> query) {
-        log.confirmLeadership(
-                confirmed -> {
-                    if (confirmed) {
-                        Response response =
-                                queryAsCaller(
-                                        connection, frame.request(), query, refusal -> refusal);
-                        connection.send(answers.fromState(frame, state -> response));
-                    } else {
-                        connection.send(frame.callId(), answers.notLeader());
-                    }
+        whenConfirmed(
+                connection,
+                frame,
+                () -> {
+                    Response response =
+                            queryAsCaller(connection, frame.request(), query, refusal -> refusal);
+                    connection.send(answers.fromState(frame, state -> response));
                 });
+    }
+
+    /** Queries share confirmations, so that a flood leaves the engine room for keep-alives. */
+    private void whenConfirmed(ClientConnection connection, RequestFrame frame, Runnable answer) {
+        Supplier<@Nullable Response> read =
+                () -> {
+                    if (connection.isBacklogged()) {
+                        return TOO_MANY;
+                    }
+                    answer.run();
+                    return null;
+                };
+        if (!reads.submit(new ConfirmedReads.Read(connection, frame.callId(), read))) {
+            connection.send(frame.callId(), TOO_MANY);
+        }
     }
 
     void setHistorySource(HistorySource source) {
@@ -90,25 +99,22 @@ final class Inspections {
      */
     void history(ClientConnection connection, RequestFrame frame) {
         Request request = frame.request();
-        Consumer<Boolean> serve =
-                mayAnswer -> {
-                    CompletableFuture<Response> response =
-                            mayAnswer
-                                    ? queryAsCaller(
-                                            connection,
-                                            request,
-                                            view -> view.history(request),
-                                            CompletableFuture::completedFuture)
-                                    : CompletableFuture.completedFuture(answers.notLeader());
-                    response.thenAccept(result -> connection.send(frame.callId(), result));
-                };
+        Runnable serve =
+                () ->
+                        queryAsCaller(
+                                        connection,
+                                        request,
+                                        view -> view.history(request),
+                                        CompletableFuture::completedFuture)
+                                .thenAccept(result -> connection.send(frame.callId(), result));
         if (log.isLeading()) {
-            log.confirmLeadership(serve);
+            whenConfirmed(connection, frame, serve);
+        } else if (request instanceof Request.ReadHistory read
+                && read.mayFollowerAnswer()
+                && !answers.leaderAddress().isEmpty()) {
+            serve.run();
         } else {
-            serve.accept(
-                    request instanceof Request.ReadHistory read
-                            && read.mayFollowerAnswer()
-                            && !answers.leaderAddress().isEmpty());
+            connection.send(frame.callId(), answers.notLeader());
         }
     }
 
@@ -127,7 +133,7 @@ final class Inspections {
         }
         User user = permissions.user(caller);
         return user == null
-                ? wrapRefusal.apply(permissions.denied(caller, caller.authenticationFailure()))
+                ? wrapRefusal.apply(permissions.unauthenticated(caller))
                 : query.apply(new View(connection, user, request));
     }
 
@@ -137,17 +143,13 @@ final class Inspections {
         private final User user;
         private final long clockMillis = clock.clusterMillis();
         private final boolean showsWaitTimes;
-        private final boolean pingsWithLock;
 
         private View(ClientConnection connection, User user, Request request) {
             caller = connection.caller();
             this.user = user;
-            // Older CLI versions, and programs that use DescribeLock, would mistake the start of a
-            // wait for the start of a hold.
-            showsWaitTimes =
-                    connection.version() >= WAIT_TIMES_VERSION
-                            && request instanceof Request.Inspection;
-            pingsWithLock = connection.version() <= LAST_PING_LOCK_VERSION;
+            // Clients, which use DescribeLock, would mistake the start of a wait for that of a
+            // hold.
+            showsWaitTimes = request instanceof Request.Inspection;
         }
 
         Response user() {
@@ -155,12 +157,6 @@ final class Inspections {
         }
 
         Response holder(LockName lock) {
-            if (pingsWithLock
-                    && lock.equals(PING_LOCK)
-                    && !user.may(Right.Action.INSPECT, lock.value())) {
-                // A ping needs no right. The answer is constant, so it reveals nothing.
-                return new Response.LockFree();
-            }
             return describe(lock, description -> description.holder(lock));
         }
 

@@ -6,7 +6,6 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
 
@@ -19,21 +18,14 @@ import java.util.function.Consumer;
 final class KeyRequests {
     private final ReplicatedLog log;
     private final NodeClock clock;
-    private final CommonFormat format;
     private final Permissions permissions;
     private final LockRequests locks;
     private final ConfirmedReads reads;
     private final RedlockWatch redlock;
     private volatile Consumer<LockName> failedTryObserver = name -> {};
 
-    KeyRequests(
-            ReplicatedLog log,
-            CommonFormat format,
-            Permissions permissions,
-            LockRequests locks,
-            Answers answers) {
+    KeyRequests(ReplicatedLog log, Permissions permissions, LockRequests locks, Answers answers) {
         this.log = log;
-        this.format = format;
         this.permissions = permissions;
         this.locks = locks;
         clock = answers.clock();
@@ -61,7 +53,14 @@ final class KeyRequests {
                         new ConfirmedReads.Read(
                                 connection,
                                 callId,
-                                state -> answerOrPropose(connection, callId, request, state)))) {
+                                () ->
+                                        log.read(
+                                                state ->
+                                                        answerOrPropose(
+                                                                connection,
+                                                                callId,
+                                                                request,
+                                                                state))))) {
             locks.handle(connection, callId, request);
         }
     }
@@ -97,14 +96,11 @@ final class KeyRequests {
     }
 
     void readVersions(ClientConnection connection, long callId, Request.ReadVersions request) {
-        // Clients read key versions to prepare a transaction. If the log format cannot express that
-        // transaction, refuse now, before the client relies on it.
-        Response refusal = format.refusalIfUnsupported(Snapshot.NESTING_FORMAT);
-        if (refusal != null) {
-            connection.send(callId, refusal);
-        } else if (!reads.submit(
+        if (!reads.submit(
                 new ConfirmedReads.Read(
-                        connection, callId, state -> versions(connection, request, state)))) {
+                        connection,
+                        callId,
+                        () -> log.read(state -> versions(connection, request, state))))) {
             connection.send(callId, Answers.refused(ErrorCode.BUSY));
         }
     }

@@ -1,11 +1,8 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ExtraTerm;
-import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.ClaimState;
@@ -14,7 +11,6 @@ import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Notice;
 import io.raftlock.server.lock.Outcome;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
@@ -97,10 +93,7 @@ final class LockRequests {
                             deferredTries.resumeReleased(state);
                             // The replicated limits also record the longest TTL seen so far.
                             // That value is not a setting, so leave it out of the comparison.
-                            areKeyLimitsSet =
-                                    state.keyLimits()
-                                            .withLongest(0)
-                                            .equals(keyLimits.inFormat(state.format()));
+                            areKeyLimitsSet = state.keyLimits().withLongest(0).equals(keyLimits);
                             return state.cachedCount() > 0;
                         });
     }
@@ -115,10 +108,10 @@ final class LockRequests {
 
     /** Handles a request from a connection that is attached to the request's session. */
     void handle(ClientConnection connection, long callId, Request.Numbered request) {
-        Command.Numbered command = withoutUnsupportedOptions(connection, Command.of(request));
+        Command.Numbered command = Command.of(request);
         Response.Refused refusal = format.refusalIfUnsupported(command);
         if (refusal != null && refusal.code() == ErrorCode.BUSY) {
-            // The leader may not know all members' formats yet, so this refusal is not final.
+            // The format is about to rise, so this refusal is not final.
             connection.send(callId, refusal);
         } else if (refusal != null) {
             refuse(connection, callId, command, refusal);
@@ -147,40 +140,6 @@ final class LockRequests {
                         answer(connection, callId, command, verdict);
                     }
                 });
-    }
-
-    /**
-     * Removes from an acquire any options ("terms") that a member or the client is too old to
-     * support.
-     */
-    private Command.Numbered withoutUnsupportedOptions(
-            ClientConnection connection, Command.Numbered command) {
-        if (!(command.request() instanceof Request.Acquire request)) {
-            return command;
-        }
-        LockRequest lock = request.lock();
-        if (lock.terms().hasCaching()
-                && (OlderVersions.isVersion1(connection)
-                        || !format.supports(Snapshot.RECALLS_FORMAT))) {
-            lock = lock.withCaching(false, List.of());
-        }
-        if (lock.terms().isUntimed() && !format.supports(Snapshot.KINDS_FORMAT)) {
-            lock = lock.timed();
-        }
-        ExtraTerms extras = command.extras();
-        if (!extras.isEmpty() && !format.supports(ExtraTerm.NESTED_IN.format())) {
-            extras = extras.with(ExtraTerm.NESTED_IN, 0);
-        }
-        return lock.equals(request.lock()) && extras.equals(command.extras())
-                ? command
-                : new Command.Numbered(
-                        new Request.Acquire(
-                                request.session(),
-                                request.number(),
-                                request.answeredUpTo(),
-                                request.queue(),
-                                lock),
-                        extras);
     }
 
     private void acquire(
@@ -227,8 +186,7 @@ final class LockRequests {
             // The key limits lengthen the restore grace period, so they are set only on first use:
             // a cluster that never serves a Redis key keeps the short period. Propose them now, and
             // respond with BUSY so that the client retries.
-            int currentFormat = log.read(LockStateMachine::format);
-            log.offer(new Command.SetKeyLimits(keyLimits.inFormat(currentFormat)), verdict -> {});
+            log.offer(new Command.SetKeyLimits(keyLimits), verdict -> {});
             connection.send(callId, Answers.refused(ErrorCode.BUSY));
         } else if (keysToAcquire.isEmpty()) {
             memory.offer(command, verdict -> answer(connection, callId, command, verdict));

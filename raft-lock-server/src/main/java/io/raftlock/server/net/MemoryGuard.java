@@ -9,7 +9,6 @@ import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemoryUse;
 import io.raftlock.server.lock.Outcome;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.logging.LogThrottle;
@@ -167,13 +166,9 @@ final class MemoryGuard {
         }
     }
 
-    private String remedy(MemoryUse use) {
-        if (use.sessionBytes() + use.answerBytes() < use.lockBytes() + use.storedBytes()) {
-            return "free what \"raft-lock locks\" and \"raft-lock stored\" list";
-        }
-        return use.answerBytes() > use.sessionBytes()
-                        && log.read(LockStateMachine::format) < Snapshot.DISCARDS_FORMAT
-                ? "upgrade all members and run \"raft-lock finalize-upgrade\""
+    private static String remedy(MemoryUse use) {
+        return use.sessionBytes() + use.answerBytes() < use.lockBytes() + use.storedBytes()
+                ? "free what \"raft-lock locks\" and \"raft-lock stored\" list"
                 : "close sessions that \"raft-lock sessions\" lists";
     }
 
@@ -206,10 +201,10 @@ final class MemoryGuard {
             // TakeUp acquires a detached lock and replaces its hold, so only the metadata is new.
             return bytes(takeUp.lock().metadata());
         }
-        if (command.request() instanceof Request.CountDownWithLifetime countDown) {
+        if (command.request() instanceof Request.CountDown countDown) {
             return bytes(countDown.name());
         }
-        if (command.request() instanceof Request.ResizeWithLifetime resize) {
+        if (command.request() instanceof Request.ResizeSemaphore resize) {
             return bytes(resize.name());
         }
         if (command instanceof Command.OpenSession open) {

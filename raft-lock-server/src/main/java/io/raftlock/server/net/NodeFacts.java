@@ -14,12 +14,14 @@ import java.util.function.Consumer;
 /** What the front end needs to know about its node. For use by any thread; nothing here blocks. */
 public interface NodeFacts {
 
-    /** Returns the response to Hello for the negotiated protocol version. */
-    Response welcome(int version);
+    String nodeId();
 
-    /** Returns the cluster that this node belongs to. */
+    /**
+     * Returns the cluster that this node belongs to. By default it has neither a name nor an id, so
+     * that an in-memory node can stand in for any cluster.
+     */
     default ClusterIdentity identity() {
-        return ClusterIdentity.UNKNOWN;
+        return new ClusterIdentity("", "", true, ownAddress(), List.of(), List.of());
     }
 
     /** Returns the client address of this node. */
@@ -58,10 +60,12 @@ public interface NodeFacts {
                 ErrorCode.UNSUPPORTED_VERSION, "a simulated node has no version or start time");
     }
 
-    /**
-     * Describes how the node is exposed by a lack of TLS or authentication, or returns an empty
-     * string if it is not exposed.
-     */
+    /** Whether the node serves nobody while the cluster has no users. */
+    default boolean isClosed() {
+        return false;
+    }
+
+    /** Describes what an operator has left open on a closed node, or returns an empty string. */
     default String exposure() {
         return "";
     }

@@ -43,8 +43,17 @@ final class Permissions {
      */
     Response.@Nullable Refused refusalIfBadCredentials(Caller caller) {
         return caller.hasSecret() && log.isLeading() && user(caller) == null
-                ? denied(caller, caller.authenticationFailure())
+                ? unauthenticated(caller)
                 : null;
+    }
+
+    /** Audits a caller that is no user, and returns the refusal to send. */
+    Response.Refused unauthenticated(Caller caller) {
+        return denied(
+                caller,
+                log.read(state -> caller.isShutOut(state.access()))
+                        ? FrontEnd.NO_USERS
+                        : caller.authenticationFailure());
     }
 
     /**

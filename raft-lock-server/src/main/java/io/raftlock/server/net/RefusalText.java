@@ -16,6 +16,9 @@ final class RefusalText {
     static final String NODE_TOO_OLD =
             "a node of the cluster is too old for this request: upgrade all nodes, and run \"raft-lock finalize-upgrade\" if the log format is held";
 
+    static final String CLIENT_TOO_OLD =
+            "the client is too old for this node: upgrade the client to raft-lock 0.5.0 or later";
+    static final String CLIENT_TOO_NEW = "this node is too old for the client: upgrade the node";
     static final String FORMAT_UNKNOWN =
             "the leader does not know yet whether all nodes support this request; retry a little"
                     + " later";

@@ -22,6 +22,9 @@ import java.util.Map;
 final class RelayedCalls implements RelayLink.Receiver {
     private static final Response LOST = new Response.Unknown("the relay to the leader has ended");
 
+    /** The heap that an entry of {@link #unanswered} takes, which can exceed its request's size. */
+    private static final int CALL_BYTES = 80;
+
     private final ClientConnection client;
     private final RelayLink link;
 
@@ -47,8 +50,10 @@ final class RelayedCalls implements RelayLink.Receiver {
         if (stream == null || isFinishing) {
             return false;
         }
-        stream.write(out -> FramePipeline.writeFrame(frame, out));
+
         unanswered.merge(frame.callId(), 1, Integer::sum);
+        stream.share.add(CALL_BYTES);
+        stream.write(out -> FramePipeline.writeFrame(frame, out));
         return true;
     }
 
@@ -77,6 +82,7 @@ final class RelayedCalls implements RelayLink.Receiver {
         if (stream != null) {
             unanswered.computeIfPresent(
                     frame.callId(), (id, count) -> count == 1 ? null : count - 1);
+            stream.share.advance(frame.isPush() ? 0 : CALL_BYTES);
             client.addCounted(frame);
             if (isFinishing) {
                 finish();

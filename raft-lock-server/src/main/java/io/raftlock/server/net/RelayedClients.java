@@ -7,16 +7,14 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.relay.RelayLink;
 import io.raftlock.server.relay.RelayWire;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.CoalescedTask;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -26,14 +24,13 @@ import java.util.function.Consumer;
  * object.
  */
 final class RelayedClients implements RelayLink.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(RelayedClients.class);
 
     private final RelayWire wire;
     private final RelayLink link;
     private final int maxStreams;
     private final BiFunction<ClientChannel, Runnable, ClientConnection> connections;
     private final Consumer<RelayedClients> onClosed;
-    private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+    private final CoalescedTask flushOnLoop;
     private final Set<StreamChannel> channels = new LinkedHashSet<>();
 
     /** Oldest first. */
@@ -48,6 +45,7 @@ final class RelayedClients implements RelayLink.Owner {
      */
     RelayedClients(
             RelayWire wire,
+            BufferBudget budget,
             int maxStreams,
             BiFunction<ClientChannel, Runnable, ClientConnection> connections,
             Consumer<RelayedClients> onClosed) {
@@ -55,7 +53,8 @@ final class RelayedClients implements RelayLink.Owner {
         this.maxStreams = maxStreams;
         this.connections = connections;
         this.onClosed = onClosed;
-        link = new RelayLink(wire, /* isDialer= */ false, this);
+        link = new RelayLink(wire, budget, /* isDialer= */ false, this);
+        flushOnLoop = new CoalescedTask(task -> wire.schedule(task, 0), link::flush);
     }
 
     RelayLink link() {
@@ -107,7 +106,7 @@ final class RelayedClients implements RelayLink.Owner {
     }
 
     private synchronized boolean admit(StreamChannel channel) {
-        if (leadingTerm == 0 || channel.header.term() != leadingTerm) {
+        if (channel.header.term() != leadingTerm) {
             return false;
         }
         if (channels.size() >= maxStreams) {
@@ -134,7 +133,6 @@ final class RelayedClients implements RelayLink.Owner {
     private final class StreamChannel implements ClientChannel {
         private final RelayLink.Stream stream;
         private final StreamHeader header;
-        private final AtomicInteger answersWritten = new AtomicInteger();
 
         StreamChannel(RelayLink.Stream stream, StreamHeader header) {
             this.stream = stream;
@@ -160,32 +158,13 @@ final class RelayedClients implements RelayLink.Owner {
 
         @Override
         public void add(ResponseFrame frame) {
-            if (!frame.isPush()) {
-                answersWritten.incrementAndGet();
-            }
-            try {
-                stream.write(out -> FramePipeline.writeFrame(frame, out));
-            } catch (RuntimeException unwritable) {
-                // Fail only this stream: the calling thread may be the apply thread.
-                LOG.warn(
-                        "closed the relayed connection from {}: a response of type {} cannot be encoded",
-                        address(),
-                        frame.response().kind(),
-                        unwritable);
-                close();
-            }
+
+            stream.write(out -> FramePipeline.writeFrame(frame, out));
         }
 
         @Override
         public void flush() {
-            if (isFlushScheduled.compareAndSet(false, true)) {
-                wire.schedule(
-                        () -> {
-                            isFlushScheduled.set(false);
-                            link.flush();
-                        },
-                        0);
-            }
+            flushOnLoop.request();
         }
 
         @Override
@@ -194,8 +173,8 @@ final class RelayedClients implements RelayLink.Owner {
         }
 
         @Override
-        public int answersWritten() {
-            return answersWritten.get();
+        public long bufferedBytes() {
+            return stream.share.bytes();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.raftlock.server.net;
 
 import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.relay.RelayWire;
+import io.raftlock.server.wire.BufferBudget;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.function.BiFunction;
  */
 final class Relays implements RelayHost {
     private final Routes routes;
+    private final BufferBudget budget;
     private final int maxStreams;
     private final BiFunction<ClientChannel, Runnable, ClientConnection> connections;
     private final Set<RelayedClients> accepted = new LinkedHashSet<>();
@@ -20,21 +22,24 @@ final class Relays implements RelayHost {
 
     Relays(
             Routes routes,
+            BufferBudget budget,
             int maxStreams,
             BiFunction<ClientChannel, Runnable, ClientConnection> connections) {
         this.routes = routes;
+        this.budget = budget;
         this.maxStreams = maxStreams;
         this.connections = connections;
     }
 
     @Override
     public RelayWire.Listener dialed(String memberId, RelayWire wire) {
-        return routes.dialed(memberId, wire);
+        return routes.dialed(memberId, wire, budget);
     }
 
     @Override
     public synchronized RelayWire.Listener accepted(RelayWire wire) {
-        RelayedClients clients = new RelayedClients(wire, maxStreams, connections, this::forget);
+        RelayedClients clients =
+                new RelayedClients(wire, budget, maxStreams, connections, this::forget);
         accepted.add(clients);
         clients.lead(leadingTerm);
         clients.link().start();

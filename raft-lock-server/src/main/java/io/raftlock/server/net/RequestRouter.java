@@ -1,15 +1,16 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.session.NodeClock;
 
@@ -37,7 +38,6 @@ public final class RequestRouter {
     private final KeyRequests keys;
     private final Inspections inspections;
     private final Routes routes;
-    private volatile boolean hasRelays;
 
     private final Set<ClientConnection> connections =
             Collections.synchronizedSet(new LinkedHashSet<>());
@@ -76,7 +76,7 @@ public final class RequestRouter {
         locks =
                 new LockRequests(
                         log, format, permissions, quotas, memory, sessions, answers, facts);
-        keys = new KeyRequests(log, format, permissions, locks, answers);
+        keys = new KeyRequests(log, permissions, locks, answers);
         inspections =
                 new Inspections(log, clock, permissions, administration, answers, locks.times());
     }
@@ -93,16 +93,14 @@ public final class RequestRouter {
         return keys;
     }
 
-    /** Starts to announce routes to new connections, and returns them. */
-    Routes enableRoutes() {
-        hasRelays = true;
+    Routes routes() {
         return routes;
     }
 
-    void announceRoutes(ClientConnection connection) {
-        if (hasRelays) {
-            routes.subscribe(connection);
-        }
+    /** Queues what precedes the response to Hello: the node's cluster and its route. */
+    void introduceTo(ClientConnection connection) {
+        connection.add(new ResponseFrame(ResponseFrame.PUSH, facts.identity()));
+        routes.subscribe(connection);
     }
 
     void opened(ClientConnection connection) {
@@ -132,17 +130,14 @@ public final class RequestRouter {
         return sessions.isOpen(session, presence);
     }
 
-    ClusterIdentity identity() {
-        return facts.identity();
+    Response welcome() {
+        return new Response.Welcome(ProtocolLimits.NEWEST_VERSION, facts.nodeId());
     }
 
-    Response welcome(int version) {
-        return facts.welcome(version);
+    boolean isClosed() {
+        return facts.isClosed();
     }
 
-    /**
-     * Returns whether the caller is authenticated, which is always true in a cluster without users.
-     */
     boolean isAuthenticated(Caller caller) {
         return log.permits(state -> caller.authenticate(state.access()) != null);
     }
@@ -219,7 +214,7 @@ public final class RequestRouter {
 
             // Session and lock requests, served only by the leader.
             case OPEN_SESSION ->
-                    onLeader(
+                    toPropose(
                             connection,
                             callId,
                             () ->
@@ -233,7 +228,7 @@ public final class RequestRouter {
                                     sessionCalls.attach(
                                             connection, callId, (Request.Attach) request));
             case CLOSE_SESSION ->
-                    onLeader(
+                    toPropose(
                             connection,
                             callId,
                             () ->
@@ -241,7 +236,7 @@ public final class RequestRouter {
                                             connection, callId, (Request.CloseSession) request));
             case GIVE_UP_SESSION -> {
                 Request.CloseSession close = ((Request.GiveUpSession) request).close();
-                onLeader(
+                toPropose(
                         connection,
                         callId,
                         () -> sessionCalls.giveUpSession(connection, callId, close));
@@ -364,16 +359,8 @@ public final class RequestRouter {
                     adminRequests.administer(connection, frame, call -> call.delegate(request));
 
             // These need only the right to force the release of the named locks.
-            case FORCE_RELEASE ->
-                    adminRequests.forceRelease(
-                            connection,
-                            frame,
-                            (Request.ForceRelease) request,
-                            AdministrativeRequests.ANY_SESSION);
-            case FORCE_RELEASE_OF_SESSION -> {
-                Request.ForceReleaseOfSession force = (Request.ForceReleaseOfSession) request;
-                adminRequests.forceRelease(connection, frame, force.release(), force.session());
-            }
+            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
+                    adminRequests.forceRelease(connection, frame, (Request.ForceRelease) request);
             case FORCE_DELETE ->
                     adminRequests.forceDelete(connection, frame, (Request.ForceDelete) request);
         }
@@ -419,6 +406,16 @@ public final class RequestRouter {
         if (checkLeader(connection, callId)) {
             handler.run();
         }
+    }
+
+    /** Like {@link #onLeader}, for a request whose command is the same in all writable formats. */
+    private void toPropose(ClientConnection connection, long callId, Runnable handler) {
+        onLeader(
+                connection,
+                callId,
+                format.supports(Snapshot.OLDEST_WRITTEN_FORMAT)
+                        ? handler
+                        : () -> connection.send(callId, CommonFormat.NOT_YET));
     }
 
     /** Returns whether this node is the leader, and redirects the client if not. */

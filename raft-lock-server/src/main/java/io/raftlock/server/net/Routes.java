@@ -8,6 +8,7 @@ import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.relay.RelayLink;
 import io.raftlock.server.relay.RelayWire;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Knows how this node's clients can reach the leader, tells them when that changes, and opens their
@@ -42,10 +44,10 @@ final class Routes {
         private final RelayLink link;
         private long leadingTerm;
 
-        Member(String id, RelayWire wire) {
+        Member(String id, RelayWire wire, BufferBudget budget) {
             this.id = id;
             isEncrypted = wire.isEncrypted();
-            link = new RelayLink(wire, /* isDialer= */ true, this);
+            link = new RelayLink(wire, budget, /* isDialer= */ true, this);
         }
 
         @Override
@@ -65,8 +67,8 @@ final class Routes {
         }
     }
 
-    synchronized RelayWire.Listener dialed(String memberId, RelayWire wire) {
-        Member member = new Member(memberId, wire);
+    synchronized RelayWire.Listener dialed(String memberId, RelayWire wire, BufferBudget budget) {
+        Member member = new Member(memberId, wire, budget);
         members.add(member);
         member.link.start();
         return member.link;
@@ -102,6 +104,18 @@ final class Routes {
         client.send(
                 callId,
                 isServed ? new Response.Done() : new Response.NotLeader(route.leaderAddress()));
+    }
+
+    /** See {@link FrontEnd#askMember}. */
+    synchronized CompletableFuture<Response> ask(String address, Caller caller, Request request) {
+        MemberQuestion question = new MemberQuestion();
+        members.stream()
+                .filter(member -> facts.addressOfOther(member.id).equals(address))
+                .findAny()
+                .ifPresentOrElse(
+                        member -> question.send(member.link, member.leadingTerm, caller, request),
+                        question::closed);
+        return question.answer;
     }
 
     /** What a client has sent over TLS must not travel on in plaintext. */

@@ -80,7 +80,7 @@ final class SessionCalls {
         String client = log.read(state -> state.access().clientName(user.id(), request.metadata()));
         String quotaError = quotas.admit(connection, client);
         if (quotaError != null) {
-            connection.send(callId, OlderVersions.sessionLimitRefusal(connection, quotaError));
+            connection.send(callId, new Response.Refused(ErrorCode.LIMIT_REACHED, quotaError));
             return;
         }
         Command command =
@@ -97,20 +97,13 @@ final class SessionCalls {
         }
         if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
             refuseUnauthenticated(connection, callId);
-        } else if (outcome instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.LIMIT_REACHED) {
-            connection.send(
-                    callId, OlderVersions.sessionLimitRefusal(connection, refused.detail()));
         } else {
             answers.answer(connection, callId, /* number= */ 0, verdict);
         }
     }
 
     private void refuseUnauthenticated(ClientConnection connection, long callId) {
-        connection.send(
-                callId,
-                permissions.denied(
-                        connection.caller(), connection.caller().authenticationFailure()));
+        connection.send(callId, permissions.unauthenticated(connection.caller()));
     }
 
     void attach(ClientConnection connection, long callId, Request.Attach request) {
@@ -194,16 +187,12 @@ final class SessionCalls {
     }
 
     /**
-     * Closes a session whose client has reported its locks as lost. The history records the loss if
-     * the log format supports that.
+     * Closes a session whose client has reported its locks as lost. The history records the loss.
      */
     void giveUpSession(ClientConnection connection, long callId, Request.CloseSession request) {
         Command.CloseSession close = new Command.CloseSession(request.session(), request.secret());
-        Command attributedClose = Command.Attributed.givenUp(close);
         log.propose(
-                log.read(LockStateMachine::format) >= attributedClose.requiredFormat()
-                        ? attributedClose
-                        : close,
+                Command.Attributed.givenUp(close),
                 verdict -> answers.answer(connection, callId, /* number= */ 0, verdict));
     }
 

@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 /**
  * What a relaying node tells the leader about a client. Later versions may append fields.
  *
- * @param term the only term in which the stream may be served
+ * @param term the only term in which the stream may be served, or 0 for a question to a follower
  * @param move the number of the client's move; see {@link io.raftlock.protocol.Request.Relay}
  * @param version the protocol version that the client and the relaying node have agreed on
  * @param isEncrypted whether the client uses TLS
@@ -36,6 +36,7 @@ record StreamHeader(long term, long move, int version, boolean isEncrypted, Call
             String login = caller.loginName();
             out.writeUTF(login.substring(0, Math.min(login.length(), MAX_LOGIN_CHARS)));
             out.writeUTF(caller.secretHash());
+            out.writeBoolean(caller.needsUser());
         } catch (IOException tooLong) {
             throw new UncheckedIOException(tooLong);
         }
@@ -50,7 +51,12 @@ record StreamHeader(long term, long move, int version, boolean isEncrypted, Call
                     in.readLong(),
                     in.readInt(),
                     in.readBoolean(),
-                    new Caller(in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF()));
+                    new Caller(
+                            in.readUTF(),
+                            in.readUTF(),
+                            in.readUTF(),
+                            in.readUTF(),
+                            bytes.isReadable() && in.readBoolean()));
         } catch (IOException malformed) {
             throw new UncheckedIOException(malformed);
         }

@@ -17,7 +17,7 @@ final class Backlog {
     /**
      * The total from which the reserve is smaller, as thousands of reserves would fill the heap.
      */
-    private static final int CROWDED_BYTES = 64 << 20;
+    private final long crowdedBytes;
 
     private static final int CROWDED_RESERVED_BYTES = 4 << 10;
 
@@ -45,12 +45,16 @@ final class Backlog {
 
     private long totalBytes;
 
+    Backlog(long crowdedBytes) {
+        this.crowdedBytes = crowdedBytes;
+    }
+
     static int sizeOf(RespDecoder.Command command) {
         return COMMAND_BYTES + command.words().size() * WORD_BYTES + command.bytes();
     }
 
     private int reserveBytes() {
-        return totalBytes < CROWDED_BYTES ? RESERVED_BYTES : CROWDED_RESERVED_BYTES;
+        return totalBytes < crowdedBytes ? RESERVED_BYTES : CROWDED_RESERVED_BYTES;
     }
 
     /** The share of one connection. */

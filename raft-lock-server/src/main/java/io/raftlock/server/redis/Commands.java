@@ -1,12 +1,11 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.server.config.HostPort;
-import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;
 
@@ -406,8 +405,7 @@ final class Commands {
                         shared.upstreams()
                                 .awaitLeader()
                                 .thenApply(
-                                        unused -> {
-                                            Leadership leadership = shared.node().leadership();
+                                        leadership -> {
                                             // A subscriber would drop its connection, and may not
                                             // subscribe again.
                                             if (leadership.isCutOff() && !isSubscribed) {

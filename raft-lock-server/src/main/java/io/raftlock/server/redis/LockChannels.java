@@ -147,7 +147,7 @@ final class LockChannels {
     }
 
     private void scheduleTick() {
-        isTicking = !dueNanos.isEmpty() && !platform.isStopping();
+        isTicking = !dueNanos.isEmpty();
         if (isTicking) {
             platform.schedule(this::remind, TICK_MILLIS);
         }

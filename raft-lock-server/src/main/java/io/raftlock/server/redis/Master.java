@@ -1,11 +1,9 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.server.config.HostPort;
-import io.raftlock.server.gateway.GatewayNode;
-import io.raftlock.server.gateway.GatewayPlatform;
-import io.raftlock.server.gateway.Link;
+import io.raftlock.server.gateway.Connector;
 import io.raftlock.server.log.Leadership;
 
 import org.jspecify.annotations.Nullable;
@@ -26,20 +24,19 @@ final class Master {
 
     static final RedisCaller SENTINEL_CALLER = new RedisCaller("sentinel", null);
 
-    private final GatewayNode node;
-    private final GatewayPlatform platform;
+    private final RedisNode node;
+    private final Connector connector;
     private final HostPort ownAddress;
 
     /** The leader and term for which the address was cached or is being queried. */
     private String leaderId = "";
 
     private long term;
-    private @Nullable HostPort address;
-    private @Nullable Link queryLink;
+    private @Nullable CompletableFuture<Response> query;
 
-    Master(GatewayNode node, GatewayPlatform platform, HostPort ownAddress) {
+    Master(RedisNode node, Connector connector, HostPort ownAddress) {
         this.node = node;
-        this.platform = platform;
+        this.connector = connector;
         this.ownAddress = ownAddress;
     }
 
@@ -49,45 +46,27 @@ final class Master {
         if (!leadership.leaderId().equals(leaderId) || leadership.term() != term) {
             leaderId = leadership.leaderId();
             term = leadership.term();
-            address = null;
-            Link staleLink = queryLink;
-            queryLink = null;
-            if (staleLink != null) {
-                staleLink.close();
-            }
+            query = null;
         }
         if (leadership.leading()) {
             return ownAddress;
         }
-        if (address == null && queryLink == null && !leaderId.isEmpty()) {
-            queryLeader(leadership);
+        if (query == null) {
+            query =
+                    connector.askMember(
+                            node.addressOfOther(leaderId),
+                            SENTINEL_CALLER,
+                            new Request.DescribeRedisPort());
+        }
+        if (!(query.getNow(null) instanceof Response.RedisPort port)) {
+            query = query.isDone() ? null : query;
+            return null;
+        }
+        if (!port.address().isEmpty()) {
+            return HostPort.parse(port.address());
         }
         // A node that is cut off cannot stand in for a leader without a Redis port.
-        return leadership.isCutOff() && ownAddress.equals(address) ? null : address;
-    }
-
-    private void queryLeader(Leadership leadership) {
-        Link link = platform.toLeader(leadership, SENTINEL_CALLER);
-        queryLink = link;
-        if (link != null) {
-            link.welcome()
-                    .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
-                    .thenAccept(response -> onResponse(link, response));
-        }
-    }
-
-    private void onResponse(Link link, Response response) {
-        link.close();
-        if (link != queryLink) {
-            return;
-        }
-        queryLink = null;
-        if (response instanceof Response.RedisPort port) {
-            address = port.address().isEmpty() ? ownAddress : HostPort.parse(port.address());
-        } else if (response instanceof Response.Refused) {
-            // The leader runs an older release.
-            address = ownAddress;
-        }
+        return leadership.isCutOff() ? null : ownAddress;
     }
 
     /**
@@ -95,19 +74,8 @@ final class Master {
      * connection, so that the client tries another Sentinel.
      */
     CompletableFuture<HostPort> await() {
-        CompletableFuture<HostPort> result = new CompletableFuture<>();
-        await(result, platform.nanoTime());
-        return result;
-    }
-
-    private void await(CompletableFuture<HostPort> result, long sinceNanos) {
-        HostPort masterAddress = current();
-        if (masterAddress != null) {
-            result.complete(masterAddress);
-        } else if (platform.nanoTime() - sinceNanos > TIMEOUT_NANOS) {
-            result.completeExceptionally(new HangUp());
-        } else {
-            platform.schedule(() -> await(result, sinceNanos), POLL_MILLIS / 5);
-        }
+        return connector
+                .await(this::current, TIMEOUT_NANOS)
+                .thenApply(master -> master.orElseThrow(HangUp::new));
     }
 }

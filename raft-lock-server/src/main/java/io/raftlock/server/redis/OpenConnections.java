@@ -1,6 +1,6 @@
 package io.raftlock.server.redis;
 
-import io.raftlock.server.config.HostPort;
+import io.raftlock.io.HostPort;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
 import io.raftlock.server.log.Leadership;
@@ -158,7 +158,7 @@ final class OpenConnections {
     }
 
     private void scheduleTick() {
-        isTicking = !openedAtNanos.isEmpty() && !platform.isStopping();
+        isTicking = !openedAtNanos.isEmpty();
         if (isTicking) {
             platform.schedule(this::tick, Master.POLL_MILLIS);
         }

@@ -1,12 +1,10 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.gateway.Connector;
-import io.raftlock.server.gateway.Link;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +27,7 @@ final class OtherSentinels {
     private final RedisNode node;
     private final Connector connector;
 
-    // Nodes are identified by their client addresses. An idle link closes itself.
-    private final Map<String, Link> links = new HashMap<>();
+    // Nodes are identified by their client addresses.
     private final Map<String, HostPort> redisAddresses = new TreeMap<>();
     private final Set<String> unanswered = new HashSet<>();
     private long nextRefreshNanos;
@@ -49,37 +46,25 @@ final class OtherSentinels {
             redisAddresses.keySet().retainAll(others);
             others.forEach(this::ask);
         }
-        CompletableFuture<List<HostPort>> result = new CompletableFuture<>();
-        await(result, nowNanos);
-        return result;
-    }
-
-    private void await(CompletableFuture<List<HostPort>> result, long sinceNanos) {
-        long waitNanos = redisAddresses.isEmpty() ? LONG_WAIT_NANOS : SHORT_WAIT_NANOS;
-        if (unanswered.isEmpty() || connector.nanoTime() - sinceNanos > waitNanos) {
-            result.complete(List.copyOf(redisAddresses.values()));
-        } else {
-            connector.schedule(() -> await(result, sinceNanos), Master.POLL_MILLIS / 5);
-        }
+        return connector
+                .await(
+                        () ->
+                                unanswered.isEmpty()
+                                                || (!redisAddresses.isEmpty()
+                                                        && connector.nanoTime() - nowNanos
+                                                                > SHORT_WAIT_NANOS)
+                                        ? this
+                                        : null,
+                        LONG_WAIT_NANOS)
+                .thenApply(over -> List.copyOf(redisAddresses.values()));
     }
 
     private void ask(String address) {
         if (unanswered.add(address)) {
-            Link link = linkTo(address);
-            link.welcome()
-                    .thenCompose(welcome -> link.ask(new Request.DescribeRedisPort()))
+            connector
+                    .askMember(address, Master.SENTINEL_CALLER, new Request.DescribeRedisPort())
                     .thenAccept(response -> onResponse(address, response));
         }
-    }
-
-    private Link linkTo(String address) {
-        Link link = links.get(address);
-        if (link == null) {
-            link = connector.toNode(address, Master.SENTINEL_CALLER);
-            links.put(address, link);
-            link.onClose(() -> links.remove(address));
-        }
-        return link;
     }
 
     private void onResponse(String address, Response response) {

@@ -16,10 +16,7 @@ record RedisCaller(String host, @Nullable Login login) implements GatewayCaller 
         return host + " (Redis)";
     }
 
-    /**
-     * Returns an empty string. Client certificates are ignored, because a follower could not
-     * forward them.
-     */
+    /** Returns an empty string: this port knows its callers only by AUTH. */
     @Override
     public String certificateName() {
         return "";

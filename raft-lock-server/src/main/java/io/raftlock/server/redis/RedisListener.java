@@ -7,17 +7,18 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.config.ConfigKeys;
-import io.raftlock.server.config.HostPort;
 import io.raftlock.server.config.NodeConfig;
-import io.raftlock.server.config.ServerConfig;
 import io.raftlock.server.gateway.Connector;
+import io.raftlock.server.gateway.Links;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.tls.PlainPort;
 import io.raftlock.server.tls.TlsPort;
 import io.raftlock.server.wire.Backpressure;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.Initializer;
@@ -33,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The port for Redis clients. One thread owns all of its state. */
 public final class RedisListener implements AutoCloseable {
-    private static final int MAX_LARGE_COMMANDS = 256;
+
     private static final int ACCEPT_BACKLOG = 4_096;
     private static final long SESSION_TTL_MILLIS = 10_000;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
@@ -42,8 +43,8 @@ public final class RedisListener implements AutoCloseable {
     private static final String MAX_CLIENTS_ERROR = "-ERR max number of clients reached\r\n";
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
-    private final Backlog backlog = new Backlog();
-    private final LargeCommands largeCommands = new LargeCommands(MAX_LARGE_COMMANDS);
+    private final Backlog backlog = new Backlog(BufferBudget.OF_PROCESS.limitBytes());
+
     private final @Nullable TlsPort tls;
     private final ConnectionLimit connectionLimit;
     private final Connector connector;
@@ -58,27 +59,23 @@ public final class RedisListener implements AutoCloseable {
      *
      * @param tls null if the node does not use TLS
      */
-    public RedisListener(NodeConfig nodeConfig, RedisNode node, @Nullable NodeTls tls) {
-        ServerConfig config = nodeConfig.server();
+    public RedisListener(NodeConfig config, RedisNode node, @Nullable NodeTls tls) {
         this.tls = tls == null ? null : tls.redisPort();
-        int maxConnections = config.limits().connections();
+        int maxConnections = config.get(ConfigKeys.CONNECTIONS);
         connectionLimit =
                 new ConnectionLimit(
                         maxConnections,
                         RedisConnection.CLOSE_LOG,
                         FileDescriptors.Use.GATEWAY::admit);
         EventLoop loop = loops.next();
-        connector = new Connector(loop, node, tls == null ? null : tls.anonymousLinks());
+        connector = new Connector(loop, node);
         long ttlMillis =
                 Math.max(
-                        config.session().min().toMillis(),
-                        Math.min(config.session().max().toMillis(), SESSION_TTL_MILLIS));
-        // Limit this node's connections to the leader, so that the gateways of all members together
-        // leave room for the leader's other clients.
-        int maxLinks = Math.max(1, maxConnections / (ProtocolLimits.MAX_MEMBERS + 1));
+                        config.get(ConfigKeys.MIN_TTL).toMillis(),
+                        Math.min(config.get(ConfigKeys.MAX_TTL).toMillis(), SESSION_TTL_MILLIS));
         Upstreams upstreams =
-                new Upstreams(new LeaderSession.Context(node, connector, ttlMillis), maxLinks);
-        HostPort ownAddress = nodeConfig.advertisedRedisAddress().orElseThrow();
+                new Upstreams(node, connector, ttlMillis, Links.maxFor(maxConnections));
+        HostPort ownAddress = config.advertisedRedisAddress().orElseThrow();
         shared =
                 new Commands.Shared(
                         node,
@@ -91,7 +88,7 @@ public final class RedisListener implements AutoCloseable {
                                 new Master(node, connector, ownAddress),
                                 new OtherSentinels(node, connector)),
                         new LockChannels(node, upstreams, connector, loop),
-                        nodeConfig.get(ConfigKeys.REDIS_DATABASES));
+                        config.get(ConfigKeys.REDIS_DATABASES));
         openConnections =
                 new OpenConnections(
                         node, connector, upstreams, shared.service().master(), maxConnections / 2);
@@ -152,9 +149,15 @@ public final class RedisListener implements AutoCloseable {
                                         plaintextPipeline ->
                                                 connection.endWith(
                                                         "ERR this port requires TLS: connect with rediss://")),
-                        new RespDecoder(largeCommands),
+                        new RespDecoder(),
                         new Backpressure(RedisConnection.CLOSE_LOG),
                         connection);
+        new BufferMeter(
+                        BufferBudget.OF_PROCESS,
+                        channel,
+                        RedisConnection.CLOSE_LOG,
+                        RespDecoder.MAX_EVAL_BYTES)
+                .install(channel.pipeline(), /* readsPerTurn= */ 16);
     }
 
     /**
@@ -227,9 +230,11 @@ public final class RedisListener implements AutoCloseable {
      * sends requests to the leader.
      */
     public void drainAndClose() {
-        CompletableFuture<Void> drained = new CompletableFuture<>();
-        loops.execute(() -> shared.upstreams().drain(drained));
-        drained.completeOnTimeout(null, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(STOP_TIMEOUT_MILLIS);
+        CompletableFuture.completedFuture(timeoutNanos)
+                .thenComposeAsync(shared.upstreams()::drain, loops)
+                .completeOnTimeout(null, timeoutNanos, TimeUnit.NANOSECONDS)
+                .join();
         close();
     }
 

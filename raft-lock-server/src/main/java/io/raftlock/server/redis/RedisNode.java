@@ -17,6 +17,9 @@ public interface RedisNode extends GatewayNode {
     /** Whether this node has a state, in which callers need no credentials. */
     boolean allowsAnonymous();
 
+    /** Returns the client address of another member, or an empty string if it is unknown. */
+    String addressOfOther(String memberId);
+
     /** Returns the client addresses of the other voters. */
     List<String> otherAddresses();
 }

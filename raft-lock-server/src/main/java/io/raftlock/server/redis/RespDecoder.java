@@ -36,8 +36,6 @@ final class RespDecoder extends ByteToMessageDecoder {
      */
     record Command(List<String> words, int bytes) {}
 
-    private final LargeCommands largeCommands;
-    private boolean isLarge;
     private List<String> words = new ArrayList<>();
     private long wordsLeft;
 
@@ -47,27 +45,6 @@ final class RespDecoder extends ByteToMessageDecoder {
     private long commandBytes;
     private boolean isSkipping;
     private boolean hasProtocolError;
-
-    /**
-     * Creates a decoder.
-     *
-     * @param largeCommands limits how many connections buffer more than {@link #MAX_COMMAND_BYTES}
-     */
-    RespDecoder(LargeCommands largeCommands) {
-        this.largeCommands = largeCommands;
-    }
-
-    @Override
-    protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        endLargeCommand(ctx);
-    }
-
-    private void endLargeCommand(ChannelHandlerContext ctx) {
-        if (isLarge) {
-            isLarge = false;
-            largeCommands.end(ctx.channel());
-        }
-    }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -80,9 +57,9 @@ final class RespDecoder extends ByteToMessageDecoder {
         } else if (wordsLeft == 0) {
             beginCommand(readLine(in), out);
         } else if (wordBytes == NO_LENGTH) {
-            beginWord(ctx, readLine(in));
+            beginWord(readLine(in));
         } else {
-            readWord(ctx, in, out);
+            readWord(in, out);
         }
     }
 
@@ -109,7 +86,7 @@ final class RespDecoder extends ByteToMessageDecoder {
                         inlineWords.size() > MAX_WORDS ? List.of() : inlineWords, line.length()));
     }
 
-    private void beginWord(ChannelHandlerContext ctx, @Nullable String line) {
+    private void beginWord(@Nullable String line) {
         if (line == null) {
             return;
         }
@@ -118,18 +95,15 @@ final class RespDecoder extends ByteToMessageDecoder {
         }
         wordBytes = parseLength(line);
         commandBytes += wordBytes;
-        if (commandBytes > MAX_COMMAND_BYTES && !isLarge && !isSkipping && isEval()) {
-            isLarge = true;
-            largeCommands.begin(ctx.channel());
-        }
-        isSkipping |= commandBytes > (isLarge ? MAX_EVAL_BYTES : MAX_COMMAND_BYTES);
+        isSkipping |=
+                commandBytes > MAX_COMMAND_BYTES && (commandBytes > MAX_EVAL_BYTES || !isEval());
     }
 
     private boolean isEval() {
         return !words.isEmpty() && Scripts.isEvalCommand(Words.upper(words.get(0)));
     }
 
-    private void readWord(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    private void readWord(ByteBuf in, List<Object> out) {
         if (isSkipping) {
             int skipped = (int) Math.min(wordBytes, in.readableBytes());
             in.skipBytes(skipped);
@@ -151,7 +125,6 @@ final class RespDecoder extends ByteToMessageDecoder {
                             ? new Command(List.of(), 0)
                             : new Command(words, (int) commandBytes));
             words = new ArrayList<>();
-            endLargeCommand(ctx);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.raftlock.server.redis;
 
-import io.raftlock.server.config.HostPort;
+import io.raftlock.io.HostPort;
 
 import org.jspecify.annotations.Nullable;
 

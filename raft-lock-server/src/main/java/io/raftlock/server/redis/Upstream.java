@@ -1,7 +1,7 @@
 package io.raftlock.server.redis;
 
+import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.KeyVersion;
@@ -10,42 +10,35 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.gateway.GatewayPlatform;
+import io.raftlock.server.gateway.LeaderCall;
+import io.raftlock.server.gateway.Link;
+import io.raftlock.server.lock.KeyLimits;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
- * Sends the requests of one caller to the leader, and retries each with the same request number
- * until it is answered, so that it takes effect once. Futures fail with a {@link Refusal} or an
- * {@link UnknownOutcome}.
+ * The session of one caller of the Redis port. It owns no keys, and only provides the caller's
+ * rights, quotas and request numbers. A request keeps its number through all attempts, so that it
+ * takes effect once. Futures fail with a {@link Refusal} or an {@link UnknownOutcome}.
  */
-final class Upstream implements LeaderSession.Owner {
-    static final String NO_LEADER =
-            "this node cannot reach a leader: try again, or use another node";
-
+final class Upstream extends Link {
     /** How long a request is retried. Less than the 5 s after which common clients give up. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /**
-     * Extra time for an attempt in flight, whose response may turn an unknown outcome into a known
-     * one.
-     */
-    private static final long IN_FLIGHT_EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private static final int MAX_OUTSTANDING_NUMBERS = ProtocolLimits.MAX_UNANSWERED_REQUESTS / 2;
-    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final SecureRandom RANDOM = new SecureRandom();
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int KEEP_ALIVES_PER_TTL = 10;
 
@@ -74,47 +67,9 @@ final class Upstream implements LeaderSession.Owner {
         CLEAN_UP
     }
 
-    /** One request and the state of its retries. */
-    private final class Call {
-        final Kind kind;
-
-        /**
-         * Builds the request. Null if the call only waits for the session to be attached, that is,
-         * ready for requests.
-         */
-        final @Nullable RequestFactory factory;
-
-        final long beganNanos = clockNanos.getAsLong();
-        final CompletableFuture<Response> result = new CompletableFuture<>();
-        long number;
-        long nextAttemptNanos = beganNanos;
-        boolean isInFlight;
-        boolean mayHaveTakenEffect;
-
-        /** Why the call has not succeeded yet, for the error reply if it times out. */
-        String problem = "";
-
-        /** Whether the request turns a hold into a key, which fails after a forced release. */
-        boolean convertsHoldToKey;
-
-        /** Whether the request may still be sent. An attempt in flight is awaited regardless. */
-        BooleanSupplier maySend = () -> true;
-
-        Call(Kind kind, @Nullable RequestFactory factory) {
-            this.kind = kind;
-            this.factory = factory;
-        }
-
-        boolean canRetryInNextSession() {
-            return kind == Kind.READ || (kind == Kind.WRITE && !mayHaveTakenEffect);
-        }
-    }
-
-    private final LongSupplier clockNanos;
-    private final LeaderSession session;
-    private final InternalLimits limits;
-    private final long keepAliveIntervalNanos;
-    private final Set<Call> calls = new LinkedHashSet<>();
+    private final GatewayPlatform platform;
+    private final RedisCaller caller;
+    private final long ttlMillis;
 
     /** The numbers of the requests that still await a definite response. */
     private final TreeSet<Long> unanswered = new TreeSet<>();
@@ -126,26 +81,25 @@ final class Upstream implements LeaderSession.Owner {
     private final Map<Long, CompletableFuture<Boolean>> waits = new LinkedHashMap<>();
 
     private long lastNumber;
-    private long lastUsedNanos;
     private long lastKeepAliveNanos;
-    private long nextConnectNanos;
-    private long detachedSinceNanos;
+    private SessionSecret secret = newSecret();
+    private @Nullable SessionId session;
 
-    Upstream(LeaderSession.Context context, RedisCaller caller, LongSupplier clockNanos) {
-        this.clockNanos = clockNanos;
-        limits = context.platform().limits();
-        lastUsedNanos = clockNanos.getAsLong();
-        lastKeepAliveNanos = lastUsedNanos;
-        nextConnectNanos = lastUsedNanos;
-        detachedSinceNanos = lastUsedNanos;
-        session = new LeaderSession(context, caller, this);
-        keepAliveIntervalNanos =
-                TimeUnit.MILLISECONDS.toNanos(context.ttlMillis()) / KEEP_ALIVES_PER_TTL;
+    Upstream(GatewayPlatform platform, RedisCaller caller, long ttlMillis) {
+        super(platform, caller, IDLE_TIMEOUT_NANOS);
+        this.platform = platform;
+        this.caller = caller;
+        this.ttlMillis = ttlMillis;
+        lastKeepAliveNanos = platform.nanoTime();
+    }
+
+    private static SessionSecret newSecret() {
+        return new SessionSecret(RANDOM.nextLong(), RANDOM.nextLong());
     }
 
     /** Completes when the leader has accepted the caller's credentials. */
     CompletableFuture<Response> authenticate() {
-        return start(new Call(Kind.READ, null));
+        return start(new Call(Kind.READ, null, /* isKeepAlive= */ true));
     }
 
     CompletableFuture<KeyResult> transact(KeyTransaction transaction) {
@@ -154,15 +108,24 @@ final class Upstream implements LeaderSession.Owner {
 
     /** Runs a transaction, but starts no attempt once {@code maySend} is false. */
     CompletableFuture<KeyResult> transact(KeyTransaction transaction, BooleanSupplier maySend) {
+        List<KeyTransaction.Step> steps = transaction.steps();
+        boolean onlyRenews = !steps.isEmpty();
+        boolean adopts = false;
+        for (KeyTransaction.Step step : steps) {
+            KeyTransaction.Action action = step.change().action();
+            onlyRenews &=
+                    action == KeyTransaction.Action.EXPIRE
+                            || action == KeyTransaction.Action.PROLONG;
+            adopts |= action == KeyTransaction.Action.ADOPT;
+        }
         Call call =
                 new Call(
-                        transaction.steps().isEmpty() ? Kind.READ : Kind.WRITE,
+                        steps.isEmpty() ? Kind.READ : Kind.WRITE,
                         (id, number, answeredUpTo) ->
-                                new Request.Transact(id, number, answeredUpTo, transaction));
+                                new Request.Transact(id, number, answeredUpTo, transaction),
+                        onlyRenews);
         call.maySend = maySend;
-        for (KeyTransaction.Step step : transaction.steps()) {
-            call.convertsHoldToKey |= step.change().action() == KeyTransaction.Action.ADOPT;
-        }
+        call.convertsHoldToKey = adopts;
         return start(call).thenApply(answer -> ((Response.Transacted) answer).result());
     }
 
@@ -172,17 +135,11 @@ final class Upstream implements LeaderSession.Owner {
     }
 
     CompletableFuture<Response> ask(Kind kind, RequestFactory factory) {
-        return start(new Call(kind, factory));
+        return start(new Call(kind, factory, /* isKeepAlive= */ false));
     }
 
     private CompletableFuture<Response> start(Call call) {
-        lastUsedNanos = call.beganNanos;
-        calls.add(call);
-        if (session.attachedId() == null) {
-            connect(call.beganNanos);
-        } else {
-            send(call);
-        }
+        submit(call);
         return call.result;
     }
 
@@ -198,7 +155,7 @@ final class Upstream implements LeaderSession.Owner {
      * abandoned.
      */
     void cancel(SessionId sessionId, long acquireNumber) {
-        if (session.hasId(sessionId)) {
+        if (sessionId.equals(session)) {
             ask(
                             Kind.CLEAN_UP,
                             (id, number, answeredUpTo) ->
@@ -206,16 +163,32 @@ final class Upstream implements LeaderSession.Owner {
                                             id, number, answeredUpTo, acquireNumber))
                     .whenComplete(
                             (answer, failure) -> {
-                                if (failure != null && session.hasId(sessionId)) {
-                                    session.abandon();
+                                if (failure != null && sessionId.equals(session)) {
+                                    close();
                                 }
                             });
         }
     }
 
-    /** Ends all waits and holds of the session. Keys are not affected. */
-    void abandon() {
-        session.abandon();
+    /** Ends the session, and with it all waits and holds. Keys are not affected. */
+    @Override
+    public void close() {
+        if (session != null) {
+            sendNow(new Request.CloseSession(session, secret), closed -> {});
+        }
+        session = null;
+        secret = newSecret();
+        disconnect();
+        unanswered.clear();
+        Refusal refusal = new Refusal("TRYAGAIN the session of this node has ended: try again");
+        for (LeaderCall each : calls()) {
+            Call call = (Call) each;
+            call.number = 0;
+            if (call.kind != Kind.READ && (call.kind != Kind.WRITE || call.mayHaveTakenEffect())) {
+                call.giveUp(refusal);
+            }
+        }
+        failWaits(refusal);
     }
 
     /** Fails the futures of all queued acquires. Each {@link QueuedAcquire} then cancels itself. */
@@ -223,161 +196,102 @@ final class Upstream implements LeaderSession.Owner {
         List.copyOf(waits.values()).forEach(wait -> wait.completeExceptionally(why));
     }
 
-    boolean isIdle() {
-        return calls.isEmpty() && waits.isEmpty();
+    @Override
+    protected boolean isWaiting() {
+        return !waits.isEmpty();
     }
 
-    /**
-     * Processes keep-alives, retries and timeouts, and returns whether this upstream is still
-     * needed.
-     */
-    boolean tick(long nowNanos) {
-        if (!isIdle()) {
-            lastUsedNanos = nowNanos;
-        } else if (!session.isOpen() || nowNanos - lastUsedNanos > IDLE_TIMEOUT_NANOS) {
-            session.abandon();
-            return false;
-        }
-        connect(nowNanos);
-        if (nowNanos - lastKeepAliveNanos > keepAliveIntervalNanos) {
+    /** An idle session that is left to expire would count as a crashed client. */
+    @Override
+    protected boolean isNeeded() {
+        return session != null || !isIdle();
+    }
+
+    @Override
+    public boolean tick(long nowNanos) {
+        if (nowNanos - lastKeepAliveNanos
+                > TimeUnit.MILLISECONDS.toNanos(ttlMillis) / KEEP_ALIVES_PER_TTL) {
             keepAlive();
         }
-        for (Call call : List.copyOf(calls)) {
-            long limitNanos = TIMEOUT_NANOS + (call.isInFlight ? IN_FLIGHT_EXTENSION_NANOS : 0);
-            if (nowNanos - call.beganNanos > limitNanos && call.kind != Kind.CLEAN_UP) {
-                timeOut(call);
-            } else if (nowNanos - call.nextAttemptNanos >= 0) {
-                send(call);
-            }
-        }
-        return true;
+        return super.tick(nowNanos);
     }
 
-    private void timeOut(Call call) {
-        String why = call.problem.isEmpty() ? session.problem() : call.problem;
-        giveUp(call, new Refusal("TRYAGAIN " + why));
-    }
-
-    private void connect(long nowNanos) {
-        if (session.attachedId() != null) {
-            detachedSinceNanos = nowNanos;
-            session.connect();
-        } else if (nowNanos - nextConnectNanos >= 0) {
-            nextConnectNanos = nowNanos + backoffNanos(nowNanos - detachedSinceNanos);
-            session.connect();
-        }
-    }
-
-    /** Returns a backoff that grows with the time already spent retrying. */
-    private static long backoffNanos(long elapsedNanos) {
-        return Math.max(MIN_BACKOFF_NANOS, Math.min(MAX_BACKOFF_NANOS, elapsedNanos / 4));
-    }
-
-    /**
-     * Renews the session and asks for the state of its queued acquires, using several keep-alives
-     * if their numbers do not fit into one.
-     */
+    /** Renews the session, and asks for the state of its queued acquires. */
     private void keepAlive() {
-        lastKeepAliveNanos = clockNanos.getAsLong();
-        // Skip unanswered acquires: the leader may not have seen them yet, and would report them as
-        // gone.
-        limits.pages(
-                        waits.keySet().stream()
-                                .filter(number -> !unanswered.contains(number))
-                                .toList())
-                .forEach(session::keepAlive);
+        lastKeepAliveNanos = platform.nanoTime();
+        SessionId id = session;
+        // The leader may not have seen an unanswered acquire yet, and would report it as gone.
+        List<Long> numbers =
+                waits.keySet().stream().filter(number -> !unanswered.contains(number)).toList();
+        if (id != null) {
+            platform.limits()
+                    .pages(numbers)
+                    .forEach(page -> sendNow(new Request.KeepAlive(id, page), this::pushed));
+        }
     }
 
-    private void send(Call call) {
-        if (!call.isInFlight && !call.maySend.getAsBoolean()) {
-            timeOut(call);
+    @Override
+    protected Request opening() {
+        return session == null
+                ? new Request.OpenSession(
+                        secret,
+                        ttlMillis,
+                        new ClientMetadata(KeyLimits.CLIENT_NAME, caller.host(), 0))
+                : new Request.Attach(session, secret);
+    }
+
+    @Override
+    protected void opened(Response response) {
+        if (response instanceof Response.SessionOpened opened) {
+            session = opened.session();
         }
-        SessionId id = session.attachedId();
-        if (id == null || call.isInFlight || call.result.isDone()) {
-            return;
+        if (isWaiting()) {
+            keepAlive();
         }
-        if (call.factory == null) {
-            forget(call);
-            call.result.complete(new Response.Attached(id));
-            return;
+    }
+
+    @Override
+    protected void refused(Response.Refused refused, boolean isOfOpening) {
+        close();
+        if (refused.code() != ErrorCode.SESSION_EXPIRED) {
+            String denial =
+                    caller.login() == null
+                            ? "NOAUTH Authentication required: send AUTH user secret"
+                            : "WRONGPASS " + refused.message();
+            Refusal why =
+                    refused.code() == ErrorCode.DENIED
+                            ? new Refusal(denial)
+                            : Refusal.byPolicy(refused.message());
+            calls().forEach(call -> ((Call) call).giveUp(why));
         }
-        if (call.number == 0) {
-            if (lastNumber - answeredUpTo() >= MAX_OUTSTANDING_NUMBERS) {
-                call.problem = "too many commands from this host are waiting for the leader";
-                return;
+    }
+
+    @Override
+    protected void pushed(Response message) {
+        if (message instanceof Response.Granted granted) {
+            endWait(granted.grant().number(), true);
+        } else if (message instanceof Response.WaitRefused refused) {
+            CompletableFuture<Boolean> wait = waits.get(refused.number());
+            if (wait != null) {
+                wait.completeExceptionally(refusalOf(refused.why()));
             }
-            call.number = ++lastNumber;
-            unanswered.add(call.number);
-        }
-        call.isInFlight = true;
-        Request request = call.factory.request(id, call.number, answeredUpTo());
-        session.ask(markIfFirstAttempt(call, request))
-                .thenAccept(answer -> onResponse(call, answer));
-    }
-
-    /**
-     * Marks a request that creates keys as a first attempt, if no earlier attempt can have taken
-     * effect. The leader may answer a first attempt without a log entry. A retry must go through
-     * the log, or it could find the key that an earlier attempt set and report that key as held by
-     * someone else.
-     */
-    private Request markIfFirstAttempt(Call call, Request request) {
-        return request instanceof Request.Transact transact
-                        && !call.mayHaveTakenEffect
-                        && mayCreateKeys(transact.transaction())
-                        && session.leaderVersion() >= Request.Kind.FIRST_ATTEMPT.version()
-                ? new Request.FirstAttempt(transact)
-                : request;
-    }
-
-    private static boolean mayCreateKeys(KeyTransaction transaction) {
-        List<LockName> keysToCreate = transaction.taken();
-        return !keysToCreate.isEmpty();
-    }
-
-    /** Returns the highest request number up to which no request awaits a response. */
-    private long answeredUpTo() {
-        return unanswered.isEmpty() ? lastNumber : unanswered.first() - 1;
-    }
-
-    private void onResponse(Call call, Response answer) {
-        call.isInFlight = false;
-        if (call.result.isDone()) {
-            return;
-        }
-        if (answer instanceof Response.Refused refused) {
-            onCallRefused(call, refused);
-        } else if (answer instanceof Response.NotLeader || answer instanceof Response.Unknown) {
-            call.mayHaveTakenEffect |= answer instanceof Response.Unknown;
-            retry(call, NO_LEADER);
-        } else {
-            forget(call);
-            call.result.complete(answer);
+        } else if (message instanceof Response.KeptAlive alive) {
+            alive.grants().forEach(grant -> endWait(grant.number(), true));
+            alive.gone().forEach(number -> endWait(number, false));
+        } else if (message instanceof Response.SessionEnded || isExpiry(message)) {
+            close();
         }
     }
 
-    private void retry(Call call, String problem) {
-        long nowNanos = clockNanos.getAsLong();
-        call.problem = problem;
-        call.nextAttemptNanos = nowNanos + backoffNanos(nowNanos - call.beganNanos);
+    private static boolean isExpiry(Response response) {
+        return response instanceof Response.Refused refused
+                && refused.code() == ErrorCode.SESSION_EXPIRED;
     }
 
-    private void onCallRefused(Call call, Response.Refused refused) {
-        if (refused.code() == ErrorCode.BUSY) {
-            retry(call, refused.message());
-        } else if (refused.code() == ErrorCode.SESSION_EXPIRED) {
-            session.abandon();
-        } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
-            giveUp(call, Refusal.byPolicy(refused.message()));
-        } else if (refused.code() == ErrorCode.NOT_HOLDER && call.convertsHoldToKey) {
-            forget(call);
-            call.result.completeExceptionally(
-                    new Refusal("TRYAGAIN the lock was lost just after it was granted: try again"));
-        } else {
-            // Attempts with the same request number get the same result, so this refusal means
-            // that no earlier attempt took effect either.
-            forget(call);
-            call.result.completeExceptionally(refusalOf(refused));
+    private void endWait(long number, boolean isGranted) {
+        CompletableFuture<Boolean> wait = waits.get(number);
+        if (wait != null) {
+            wait.complete(isGranted);
         }
     }
 
@@ -391,69 +305,104 @@ final class Upstream implements LeaderSession.Owner {
                 (refused.code() == ErrorCode.DENIED ? "NOPERM " : Refusal.POLICY) + message);
     }
 
-    /**
-     * Fails a call without a definite result from the leader. A write that may have taken effect
-     * fails with {@link UnknownOutcome} instead of the given refusal.
-     */
-    private void giveUp(Call call, Refusal why) {
-        forget(call);
-        boolean isUnknown = call.kind == Kind.WRITE && (call.mayHaveTakenEffect || call.isInFlight);
-        call.result.completeExceptionally(isUnknown ? new UnknownOutcome() : why);
+    /** Returns the highest request number up to which no request awaits a response. */
+    private long answeredUpTo() {
+        return unanswered.isEmpty() ? lastNumber : unanswered.first() - 1;
     }
 
-    private void forget(Call call) {
-        calls.remove(call);
-        unanswered.remove(call.number);
-    }
+    private final class Call extends LeaderCall {
+        final Kind kind;
 
-    @Override
-    public void attached() {
-        List.copyOf(calls).forEach(this::send);
-        if (!waits.isEmpty()) {
-            keepAlive();
+        /** Null if the call only waits for the session to be attached. */
+        final @Nullable RequestFactory factory;
+
+        final CompletableFuture<Response> result = new CompletableFuture<>();
+        long number;
+
+        /** Whether the request turns a hold into a key, which fails after a forced release. */
+        boolean convertsHoldToKey;
+
+        BooleanSupplier maySend = () -> true;
+
+        Call(Kind kind, @Nullable RequestFactory factory, boolean isKeepAlive) {
+            super(kind == Kind.CLEAN_UP ? Long.MAX_VALUE : TIMEOUT_NANOS, isKeepAlive);
+            this.kind = kind;
+            this.factory = factory;
         }
-    }
 
-    @Override
-    public void ended() {
-        Refusal refusal = new Refusal("TRYAGAIN the session of this node has ended: try again");
-        List<Call> failedCalls = new ArrayList<>();
-        for (Call call : calls) {
-            if (!call.canRetryInNextSession()) {
-                failedCalls.add(call);
+        @Override
+        protected boolean maySend() {
+            return maySend.getAsBoolean();
+        }
+
+        /**
+         * The leader may answer the first attempt to create a key without a log entry. A retry must
+         * go through the log, or it could find the key that an earlier attempt has set, and report
+         * it as held by someone else.
+         */
+        @Override
+        protected @Nullable Request request() {
+            SessionId id = Objects.requireNonNull(session);
+            if (factory == null) {
+                forget(this);
+                result.complete(new Response.Attached(id));
+                return null;
             }
-            call.number = 0;
-        }
-        unanswered.clear();
-        List<CompletableFuture<Boolean>> pendingWaits = List.copyOf(waits.values());
-        failedCalls.forEach(call -> giveUp(call, refusal));
-        pendingWaits.forEach(wait -> wait.completeExceptionally(refusal));
-    }
-
-    @Override
-    public void refused(Refusal why) {
-        List.copyOf(calls).forEach(call -> giveUp(call, why));
-    }
-
-    @Override
-    public void received(Response message) {
-        if (message instanceof Response.Granted granted) {
-            endWait(granted.grant().number(), true);
-        } else if (message instanceof Response.WaitRefused refused) {
-            CompletableFuture<Boolean> wait = waits.get(refused.number());
-            if (wait != null) {
-                wait.completeExceptionally(refusalOf(refused.why()));
+            if (number == 0) {
+                // The rest of the numbers are kept for renewals.
+                if (lastNumber - answeredUpTo()
+                        >= MAX_OUTSTANDING_NUMBERS
+                                + (isKeepAlive ? MAX_OUTSTANDING_NUMBERS / 2 : 0)) {
+                    return null;
+                }
+                number = ++lastNumber;
+                unanswered.add(number);
             }
-        } else if (message instanceof Response.KeptAlive alive) {
-            alive.grants().forEach(grant -> endWait(grant.number(), true));
-            alive.gone().forEach(number -> endWait(number, false));
+            Request request = factory.request(id, number, answeredUpTo());
+            return request instanceof Request.Transact transact
+                            && !mayHaveTakenEffect()
+                            && !transact.transaction().taken().isEmpty()
+                    ? new Request.FirstAttempt(transact)
+                    : request;
         }
-    }
 
-    private void endWait(long number, boolean isGranted) {
-        CompletableFuture<Boolean> wait = waits.get(number);
-        if (wait != null) {
-            wait.complete(isGranted);
+        /** All attempts get the same result, so after a refusal none has taken effect. */
+        @Override
+        protected void answered(Response response) {
+            if (isExpiry(response)) {
+                close();
+                return;
+            }
+            forget(this);
+            unanswered.remove(number);
+            if (!(response instanceof Response.Refused refused)) {
+                result.complete(response);
+            } else if (refused.code() == ErrorCode.NOT_HOLDER && convertsHoldToKey) {
+                result.completeExceptionally(
+                        new Refusal(
+                                "TRYAGAIN the lock was lost just after it was granted: try again"));
+            } else if (refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
+                giveUp(refusalOf(refused));
+            } else {
+                result.completeExceptionally(refusalOf(refused));
+            }
+        }
+
+        @Override
+        protected void timedOut(Response.@Nullable Refused busy) {
+            String otherwise =
+                    isReady() && number == 0
+                            ? "too many commands from this host are waiting for the leader"
+                            : NO_LEADER;
+            giveUp(new Refusal("TRYAGAIN " + (busy == null ? otherwise : busy.message())));
+        }
+
+        /** Fails with the refusal, or as unknown if this is a write that may have taken effect. */
+        void giveUp(Refusal why) {
+            forget(this);
+            unanswered.remove(number);
+            result.completeExceptionally(
+                    kind == Kind.WRITE && mayHaveTakenEffect() ? new UnknownOutcome() : why);
         }
     }
 }

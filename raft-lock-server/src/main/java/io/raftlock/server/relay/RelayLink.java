@@ -3,15 +3,15 @@ package io.raftlock.server.relay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.raftlock.connection.RequestWindow;
 import io.raftlock.protocol.ProtocolException;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,22 +47,24 @@ public final class RelayLink implements RelayWire.Listener {
      */
     static final int CHUNK_BYTES = 4 << 10;
 
+    /** The first window for responses, and the size of a batch. */
     static final int WINDOW_BYTES = 64 << 10;
 
-    /** Beyond this, the stream with the most unsent bytes is closed. */
-    static final int MAX_UNSENT_BYTES = 16 << 20;
+    /** Both ends widen a stream's first window to what a sender has in flight at least. */
+    static final int FULL_WINDOW_BYTES = RequestWindow.MIN_BYTES;
 
     static final long PING_INTERVAL_MILLIS = 500;
     static final int MAX_SILENT_INTERVALS = 4;
 
     private final RelayWire wire;
+    private final BufferBudget budget;
     private final Owner owner;
     private final boolean isDialer;
     private final Map<Long, Stream> streams = new LinkedHashMap<>();
     private final Queue<Stream> turns = new ArrayDeque<>();
     private final ByteBuf batch = Unpooled.buffer();
     private long lastStreamId;
-    private long unsentBytes;
+
     private long leadingTerm;
     private boolean isClosed;
 
@@ -90,7 +92,7 @@ public final class RelayLink implements RelayWire.Listener {
         void received(ByteBuf frame);
 
         /** Called when no more frames are available for now. */
-        void allRead();
+        default void allRead() {}
 
         /** Called once, when either end has closed the stream. */
         void closed();
@@ -101,7 +103,8 @@ public final class RelayLink implements RelayWire.Listener {
      *
      * @param isDialer whether this end opens the streams
      */
-    public RelayLink(RelayWire wire, boolean isDialer, Owner owner) {
+    public RelayLink(RelayWire wire, BufferBudget budget, boolean isDialer, Owner owner) {
+        this.budget = budget;
         this.wire = wire;
         this.isDialer = isDialer;
         this.owner = owner;
@@ -136,24 +139,21 @@ public final class RelayLink implements RelayWire.Listener {
     }
 
     /** Opens a stream with the next flush, or returns null if the link is closed. */
-    public synchronized @Nullable Stream open(byte[] header, Receiver receiver) {
-        if (isClosed) {
-            return null;
+    public @Nullable Stream open(byte[] header, Receiver receiver) {
+        Stream stream;
+        synchronized (this) {
+            if (isClosed) {
+                return null;
+            }
+            stream = new Stream(++lastStreamId, CHUNK_BYTES, WINDOW_BYTES);
+            stream.receiver = receiver;
+            streams.put(stream.id, stream);
+            stream.unsentHeader = header;
+            stream.share.add(header.length);
+            stream.lineUp();
         }
-        Stream stream = new Stream(++lastStreamId, CHUNK_BYTES, WINDOW_BYTES);
-        stream.receiver = receiver;
-        streams.put(stream.id, stream);
-        stream.unsentHeader = header;
-        unsentBytes += header.length;
-        stream.lineUp();
-        limitUnsent();
+        budget.enforce();
         return stream;
-    }
-
-    private void limitUnsent() {
-        while (unsentBytes > MAX_UNSENT_BYTES) {
-            Collections.max(streams.values(), Comparator.comparingInt(Stream::backlog)).abort();
-        }
     }
 
     /** Sends what the windows and the wire allow. The rest follows when they allow more. */
@@ -255,6 +255,10 @@ public final class RelayLink implements RelayWire.Listener {
     /** The frames of one client, in both directions. */
     public final class Stream {
         private final long id;
+
+        /** Counts the unsent bytes, and whatever else the stream's user keeps for it. */
+        public final BufferBudget.Share share = budget.newShare(this::abort);
+
         private byte @Nullable [] unsentHeader;
         private @Nullable ByteBuf unsent;
         private int sendWindow;
@@ -276,7 +280,7 @@ public final class RelayLink implements RelayWire.Listener {
         /**
          * Queues a frame for the next flush, unless the stream is closed.
          *
-         * @param encoder appends the frame with its length prefix. If it throws, nothing is queued
+         * @param encoder appends the frame with its length prefix, or throws and appends nothing
          */
         public void write(Consumer<ByteBuf> encoder) {
             synchronized (RelayLink.this) {
@@ -285,25 +289,20 @@ public final class RelayLink implements RelayWire.Listener {
                 }
                 ByteBuf queue = unsent == null ? Unpooled.buffer() : unsent;
                 int start = queue.writerIndex();
-                try {
-                    encoder.accept(queue);
-                } catch (RuntimeException unwritable) {
-                    queue.writerIndex(start);
-                    throw unwritable;
-                }
+                encoder.accept(queue);
                 unsent = queue;
-                unsentBytes += queue.writerIndex() - start;
+                share.add(queue.writerIndex() - start);
                 lineUp();
-                limitUnsent();
             }
+            budget.enforce();
         }
 
-        /** Gives the other end the full window, because its client has authenticated. */
+        /** Gives the other end the full window. The leader waits until the client authenticates. */
         public void trust() {
             synchronized (RelayLink.this) {
-                if (receiveWindow < WINDOW_BYTES) {
-                    writeHeader(CREDIT, id, WINDOW_BYTES - receiveWindow);
-                    receiveWindow = WINDOW_BYTES;
+                if (receiveWindow < FULL_WINDOW_BYTES) {
+                    writeHeader(CREDIT, id, FULL_WINDOW_BYTES - receiveWindow);
+                    receiveWindow = FULL_WINDOW_BYTES;
                 }
             }
         }
@@ -334,13 +333,8 @@ public final class RelayLink implements RelayWire.Listener {
             }
         }
 
-        private int backlog() {
-            return (unsentHeader == null ? 0 : unsentHeader.length)
-                    + (unsent == null ? 0 : unsent.readableBytes());
-        }
-
         private void dropUnsent() {
-            unsentBytes -= backlog();
+            share.close();
             unsentHeader = null;
             unsent = null;
         }
@@ -359,12 +353,14 @@ public final class RelayLink implements RelayWire.Listener {
             if (header != null) {
                 writeHeader(OPEN, id, header.length);
                 batch.writeBytes(header);
-                unsentBytes -= header.length;
+                share.advance(header.length);
                 unsentHeader = null;
+                trust();
             }
             ByteBuf queue = unsent;
             if (queue == null) {
                 if (isClosing && streams.remove(id, this)) {
+                    share.close();
                     writeHeader(CLOSE, id, 0);
                 }
                 return;
@@ -373,7 +369,7 @@ public final class RelayLink implements RelayWire.Listener {
             writeHeader(DATA, id, size);
             batch.writeBytes(queue, size);
             sendWindow -= size;
-            unsentBytes -= size;
+            share.advance(size);
             unsent = queue.isReadable() ? queue.discardSomeReadBytes() : null;
             lineUp();
         }

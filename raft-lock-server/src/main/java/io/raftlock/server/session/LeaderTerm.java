@@ -4,6 +4,7 @@ import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.SessionRecord;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.KeepAliveInbox.KeepAlive;
@@ -47,6 +48,9 @@ final class LeaderTerm {
      */
     static final int SESSION_EXPIRY_WINDOW = 64;
 
+    /** How long the first leader of a cluster waits to learn which formats the members read. */
+    private static final long FORMAT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_STAMP_INTERVAL_MILLIS = 1_000;
 
@@ -69,6 +73,7 @@ final class LeaderTerm {
     private final int maxExpiries;
 
     private final long term;
+    private final long startNanos;
     private final LeaderLog log;
     private final LastHeard lastHeard;
     private final KeepAliveInbox keepAlives;
@@ -125,6 +130,7 @@ final class LeaderTerm {
         this.lastHeard = lastHeard;
         this.keepAlives = keepAlives;
         this.tickThread = tickThread;
+        startNanos = nowNanos;
         roundDueNanos = nowNanos;
     }
 
@@ -164,9 +170,7 @@ final class LeaderTerm {
      * are therefore acknowledged only after a reset of its TTL has committed.
      */
     void resume(List<SessionRecord> openSessions) {
-        if (log.read(LockStateMachine::format) >= Command.Kind.RESET_TTL.format()) {
-            openSessions.forEach(session -> checkpoints.addUncertain(session.id()));
-        }
+        openSessions.forEach(session -> checkpoints.addUncertain(session.id()));
     }
 
     private void startTimer(
@@ -300,25 +304,23 @@ final class LeaderTerm {
         if (!isReviewUnfinished) {
             return;
         }
-        boolean supportsCheckpoints =
-                log.read(LockStateMachine::format) >= Command.Kind.CHECKPOINT_TTL.format();
         while (sessionExpiriesInFlight < Math.min(SESSION_EXPIRY_WINDOW, maxExpiries)) {
             Timer timer = timers.firstDue(reviewNanos);
             if (timer == null || expiriesLeftInTick == 0 || !checkpoints.hasRoom()) {
                 isReviewUnfinished = false;
                 return;
             }
-            review(timer, reviewNanos, supportsCheckpoints);
+            review(timer, reviewNanos);
         }
     }
 
-    private void review(Timer timer, long leaderNanos, boolean supportsCheckpoints) {
+    private void review(Timer timer, long leaderNanos) {
         OptionalLong lastHeardNanos = lastHeard.lastHeardNanos(timer.session());
         long deadlineNanos = deadline(timer, lastHeardNanos);
         long silentSinceNanos =
                 later(timer.sinceNanos(), lastHeardNanos.orElse(timer.sinceNanos()));
         long checkpointNanos = silentSinceNanos + timer.ttlNanos() / CHECKPOINT_DIVISOR;
-        boolean mayCheckpoint = supportsCheckpoints && !checkpoints.contains(timer.session());
+        boolean mayCheckpoint = !checkpoints.contains(timer.session());
         if (deadlineNanos - leaderNanos <= 0) {
             timers.set(timer.dueAt(leaderNanos + RETRY_NANOS));
             proposeExpiry(timer.session());
@@ -447,16 +449,24 @@ final class LeaderTerm {
     // -- formats
 
     /**
-     * Raises the log format once all members support a newer one and no member's {@code
-     * hold-format} setting prevents it.
+     * Raises the log format to {@link Snapshot#OLDEST_WRITTEN_FORMAT} at once, and further when all
+     * members support that and no member's {@code hold-format} setting prevents it. A new cluster
+     * first waits briefly for its members' formats, so that it does not begin under older rules.
+     *
+     * @return whether the format is already high enough for other commands
      */
-    void raiseFormat() {
-        int highestAllowedFormat = log.unheldFormatOfAll();
-        if (!isFormatChangeInFlight && highestAllowedFormat > log.read(LockStateMachine::format)) {
+    boolean raiseFormat(long nowNanos) {
+        int format = log.read(LockStateMachine::format);
+        int allowed = log.unheldFormatOfAll();
+        int target = Math.max(allowed, Snapshot.OLDEST_WRITTEN_FORMAT);
+        boolean awaitsMembers =
+                format == Snapshot.FIRST_FORMAT
+                        && allowed == 0
+                        && nowNanos - startNanos < FORMAT_WAIT_NANOS;
+        if (!isFormatChangeInFlight && !awaitsMembers && target > format) {
             isFormatChangeInFlight = true;
-            propose(
-                    new Command.RaiseFormat(highestAllowedFormat),
-                    result -> isFormatChangeInFlight = false);
+            propose(new Command.RaiseFormat(target), result -> isFormatChangeInFlight = false);
         }
+        return format >= Snapshot.OLDEST_WRITTEN_FORMAT;
     }
 }

@@ -90,17 +90,6 @@ public final class SessionTicker {
             ClusterClock clock,
             LeaderTime leaderTime,
             Executor tickThread,
-            long nowNanos) {
-        this(log, lastHeard, clock, leaderTime, tickThread, InternalLimits.STANDARD, nowNanos);
-    }
-
-    /** Creates a ticker in the follower state, with the given limits. */
-    public SessionTicker(
-            LeaderLog log,
-            LastHeard lastHeard,
-            ClusterClock clock,
-            LeaderTime leaderTime,
-            Executor tickThread,
             InternalLimits limits,
             long nowNanos) {
         this.limits = limits;
@@ -190,10 +179,9 @@ public final class SessionTicker {
     }
 
     private void tick(long nowNanos) {
-        if (leaderTerm == null) {
+        if (leaderTerm == null || !leaderTerm.raiseFormat(nowNanos)) {
             return;
         }
-        leaderTerm.raiseFormat();
         reviewSessions(leaderTerm, nowNanos);
         long clockMillis = clock.millis(nowNanos);
         leaderTerm.expireHolds(clockMillis);

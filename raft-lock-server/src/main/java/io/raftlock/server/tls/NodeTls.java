@@ -7,7 +7,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftlock.server.config.ConfigException;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Tls;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.PemFile;
@@ -65,7 +65,6 @@ public final class NodeTls implements AutoCloseable {
             SslContext noClientAuth,
             SslContext inboundFromNodes,
             TlsClient outboundToNodes,
-            TlsClient outboundAnonymous,
             X509Certificate certificate,
             Validity ca) {}
 
@@ -162,15 +161,6 @@ public final class NodeTls implements AutoCloseable {
     /**
      * Checks whether the files can be used.
      *
-     * @throws ConfigException if not
-     */
-    public static void check(Tls settings) {
-        check(settings, true);
-    }
-
-    /**
-     * Checks whether the files can be used.
-     *
      * @param requiresExtendedKeyUsage whether certificates of nodes must have an extended key usage
      * @throws ConfigException if not
      */
@@ -227,7 +217,6 @@ public final class NodeTls implements AutoCloseable {
                     server(identity, trust, ClientAuth.NONE),
                     server(identity, nodeTrust, ClientAuth.REQUIRE),
                     new TlsClient(trust, identity),
-                    new TlsClient(trust, null),
                     identity.chain().get(0),
                     Validity.ofIssuers(identity.chain(), authorities));
         } catch (SSLException unusable) {
@@ -312,19 +301,17 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns TLS for connections to other nodes. */
     public TlsLinks links() {
-        return links(Contexts::outboundToNodes, nodeHandshakePool);
-    }
 
-    /** Returns TLS for connections opened on a caller's behalf, which present no certificate. */
-    public TlsLinks anonymousLinks() {
-        return links(Contexts::outboundAnonymous, handshakePool);
-    }
-
-    private TlsLinks links(Function<Contexts, TlsClient> client, Executor executor) {
         return new TlsLinks(
                 (allocator, host, port) ->
-                        client.apply(contexts.get())
-                                .handler(allocator, host, port, executor, NODE_HANDSHAKE_TIMEOUT),
+                        contexts.get()
+                                .outboundToNodes()
+                                .handler(
+                                        allocator,
+                                        host,
+                                        port,
+                                        nodeHandshakePool,
+                                        NODE_HANDSHAKE_TIMEOUT),
                 settings.mode() == Tls.Mode.OPTIONAL,
                 log);
     }

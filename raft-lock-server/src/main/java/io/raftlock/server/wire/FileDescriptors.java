@@ -49,16 +49,12 @@ public final class FileDescriptors {
         }
 
         /**
-         * Returns whether an accepted channel may stay open. An in-process channel needs no
-         * descriptor.
+         * Takes a descriptor for an accepted channel, or returns false if too few would be left
+         * free. An in-memory channel needs none.
          */
         public boolean admit(Channel channel) {
-            return !(channel instanceof SharedSocket) || tryTake();
-        }
-
-        /** Takes a descriptor for a new socket, or returns false if too few would be left free. */
-        public boolean tryTake() {
-            return OF_PROCESS.tryTake(this, System.nanoTime());
+            return !(channel instanceof SharedSocket)
+                    || OF_PROCESS.tryTake(this, System.nanoTime());
         }
     }
 

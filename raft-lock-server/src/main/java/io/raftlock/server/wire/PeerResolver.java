@@ -5,47 +5,36 @@ import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
-
-import org.jspecify.annotations.Nullable;
+import io.raftlock.io.HostResolver;
+import io.raftlock.io.NameLookups;
+import io.raftlock.thread.Daemons;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/**
- * Resolves the host names of peers without blocking an event loop. If a lookup is slow or fails,
- * the last known addresses are used. That is safe, because peers identify themselves on each
- * connection. An instance owns no threads and need not be closed. For use by any thread.
- */
+/** A {@link HostResolver} for Netty. An instance owns no threads, and need not be closed. */
 public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
-    private static final long FALLBACK_DELAY_MILLIS = 200;
+    /** The lookups of this process. Its threads end when they are idle. */
+    public static final NameLookups LOOKUPS =
+            new NameLookups(
+                    Executors.newCachedThreadPool(Daemons.factory("names")),
+                    InetAddress::getAllByName);
 
-    /**
-     * If a host is resolved again within this time, the address returned before was probably
-     * unusable, so the host's next address is returned.
-     */
-    private static final long RETRY_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private final NameLookups lookups;
-    private final LongSupplier nanoTime;
-    private final ConcurrentMap<String, HostEntry> hosts = new ConcurrentHashMap<>();
+    private final HostResolver resolver;
 
     PeerResolver() {
-        this(NameLookups.SHARED, System::nanoTime);
+        this(LOOKUPS, System::nanoTime);
     }
 
     PeerResolver(NameLookups lookups, LongSupplier nanoTime) {
-        this.lookups = lookups;
-        this.nanoTime = nanoTime;
+        resolver = new HostResolver(lookups, nanoTime);
     }
 
     /**
@@ -75,7 +64,20 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
                 if (isIpLiteral(host)) {
                     promise.setSuccess(InetAddress.getByName(host));
                 } else {
-                    hosts.computeIfAbsent(host, HostEntry::new).resolve(loop, promise);
+                    resolver.resolve(
+                                    host,
+                                    task ->
+                                            loop.schedule(
+                                                    task,
+                                                    HostResolver.SLOW_LOOKUP_NANOS,
+                                                    TimeUnit.NANOSECONDS))
+                            .thenAccept(
+                                    addresses -> {
+                                        // A stopping loop no longer needs the address.
+                                        if (!loop.isShuttingDown()) {
+                                            complete(promise, host, addresses);
+                                        }
+                                    });
                 }
             }
 
@@ -90,75 +92,12 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
         return NetUtil.isValidIpV4Address(host) || host.indexOf(':') >= 0;
     }
 
-    /** A host name, its last known addresses, and any lookup in progress. */
-    private final class HostEntry {
-        private final String name;
-        private @Nullable CompletableFuture<Void> lookup;
-        private List<InetAddress> addresses = List.of();
-        private int addressIndex;
-        private long lastUsedNanos = nanoTime.getAsLong() - RETRY_WINDOW_NANOS;
-
-        HostEntry(String name) {
-            this.name = name;
-        }
-
-        void resolve(EventExecutor loop, Promise<InetAddress> promise) {
-            startLookup()
-                    .thenRun(
-                            () -> {
-                                // A stopping loop no longer needs the address.
-                                if (!loop.isShuttingDown()) {
-                                    complete(promise);
-                                }
-                            });
-            if (hasAddresses() && !promise.isDone()) {
-                Future<?> fallback =
-                        loop.schedule(
-                                () -> complete(promise),
-                                FALLBACK_DELAY_MILLIS,
-                                TimeUnit.MILLISECONDS);
-                promise.addListener(done -> fallback.cancel(false));
-            }
-        }
-
-        /** Starts a lookup, or returns the one that is under way. */
-        private synchronized CompletableFuture<Void> startLookup() {
-            if (lookup == null || lookup.isDone()) {
-                lookup = lookups.lookUp(name).thenAccept(this::update);
-            }
-            return lookup;
-        }
-
-        private synchronized void update(List<InetAddress> found) {
-            if (!found.isEmpty()) {
-                addresses = found;
-            }
-        }
-
-        private synchronized boolean hasAddresses() {
-            return !addresses.isEmpty();
-        }
-
-        private void complete(Promise<InetAddress> promise) {
-            if (promise.isDone()) {
-                return;
-            }
-            InetAddress address = nextAddress();
-            if (address == null) {
-                promise.tryFailure(new UnknownHostException(name));
-            } else {
-                promise.trySuccess(address);
-            }
-        }
-
-        private synchronized @Nullable InetAddress nextAddress() {
-            if (addresses.isEmpty()) {
-                return null;
-            }
-            long now = nanoTime.getAsLong();
-            addressIndex = now - lastUsedNanos < RETRY_WINDOW_NANOS ? addressIndex + 1 : 0;
-            lastUsedNanos = now;
-            return addresses.get(addressIndex % addresses.size());
+    private void complete(Promise<InetAddress> promise, String host, List<InetAddress> addresses) {
+        if (addresses.isEmpty()) {
+            promise.tryFailure(new UnknownHostException(host));
+        } else {
+            resolver.recordAttempt(addresses.get(0));
+            promise.trySuccess(addresses.get(0));
         }
     }
 }

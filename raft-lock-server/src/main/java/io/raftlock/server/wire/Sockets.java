@@ -2,7 +2,7 @@ package io.raftlock.server.wire;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Creates event loops and sockets with the server's options. */
@@ -37,11 +38,32 @@ public final class Sockets {
                             ExtendedSocketOptions.TCP_KEEPCOUNT, 3));
 
     /** The launcher's memory options are for this allocator, which is not Netty 4.2's default. */
-    private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+    public static final PooledByteBufAllocator ALLOCATOR =
+            new PooledByteBufAllocator(/* preferDirect= */ true) {
+                @Override
+                protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+                    try {
+                        return super.newDirectBuffer(initialCapacity, maxCapacity);
+                    } catch (OutOfMemoryError exhausted) {
+                        exhaustionHandler.accept(exhausted);
+                        throw exhausted;
+                    }
+                }
+            };
 
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
 
+    static volatile Consumer<Error> exhaustionHandler = exhausted -> {};
+
     private Sockets() {}
+
+    /**
+     * Sets what the process does when direct memory runs out. {@code ExitOnOutOfMemoryError} does
+     * not cover that, and Netty would only close the connection that happened to ask.
+     */
+    public static void onDirectMemoryExhausted(Consumer<Error> handler) {
+        exhaustionHandler = handler;
+    }
 
     /**
      * Leaves out the options that this JDK lacks, as older JDKs do on Windows. Netty would log a

@@ -230,14 +230,14 @@ paths:
     post:
       operationId: forceRelease
       summary: Release a lock by force
-      description: Requires the "free" right for the lock, or the admin secret. The hold ends after the grace period.
+      description: Requires the "free" right for the lock, or the admin secret. Repeating it never postpones the end of the hold.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ForceRelease"}}}
       responses:
         "200":
           description: Done
-          content: {application/json: {schema: {$ref: "#/components/schemas/Done"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ForcedRelease"}}}
         4XX: {$ref: "#/components/responses/Refused"}
         5XX: {$ref: "#/components/responses/Unsettled"}
   /v1/end-session:
@@ -434,8 +434,20 @@ components:
         name: {$ref: "#/components/schemas/Name"}
         token: {$ref: "#/components/schemas/Token", description: "The token of the hold, so that a retry cannot release a later hold"}
         sessionId: {$ref: "#/components/schemas/SessionId", description: "The holder's session. Required if several holds share the token"}
-        graceMillis: {type: integer, minimum: 0, maximum: 3600000, default: 0}
+        graceMillis:
+          type: integer
+          minimum: 0
+          maximum: 3600000
+          description: "How long the holder has to finish. Without it, the hold lasts until the holder has heard of the release, but at most for its session's TTL. Required for a reservation or Redis key"
         reason: {$ref: "#/components/schemas/Text"}
+    ForcedRelease:
+      type: object
+      additionalProperties: true
+      properties:
+        leftMillis:
+          type: [integer, "null"]
+          format: int64
+          description: "The time until the hold ends at the latest, or 0 if it has ended. Null if that is unknown, as for a cached lock, which ends when its client responds or its session ends"
     EndSession:
       type: object
       required: [id]

@@ -5,7 +5,7 @@
 // History is refreshed less often: a whole page that isHistory, or a page's past, with a load and render of its own.
 
 import { get, isSignedIn, query, signOut } from './api.js';
-import { act, askToSignIn, signInButton } from './dialogs.js';
+import { act, askToSignIn, signInButton, showOutcome, updateOutcome } from './dialogs.js';
 import { byId, show } from './dom.js';
 import { sentence, timeOfDay } from './format.js';
 import { graph } from './graph.js';
@@ -104,6 +104,7 @@ function render() {
     show(byId('pause'), isPaused ? 'Resume' : 'Pause');
     show(byId('health'), content.value && page.alerts?.(content.value.loaded), health(), staleness());
     show(byId('view'), view());
+    if (content.value?.loaded?.holders) updateOutcome(content.value.loaded);
     show(byId('footer'), node.value && footer(node.value));
     byId('view').classList.toggle('stale', Boolean(node.failure || (content.failure && content.value)));
 }
@@ -159,7 +160,7 @@ function openPage() {
     }
     byId('search').hidden = !route.page.hasSearch;
     byId('prefix').value = route.parameters.prefix ?? '';
-    show(byId('outcome'));
+    showOutcome();
     content.value = content.failure = past.value = past.failure = null;
     render();
     refresh();

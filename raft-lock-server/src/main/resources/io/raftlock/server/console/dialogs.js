@@ -43,15 +43,36 @@ export function askToSignIn() {
     return ask(byId('sign-in'), () => signIn(byId('user').value.trim(), byId('secret').value.trim()));
 }
 
-/** @param change is given the reason, and returns a sentence on what it has done */
-function confirm({ question, consequence, verb, hasGrace }, change) {
+/** The hold whose coming end the outcome announces, if any. */
+let endingHold = null;
+
+/** Shows what a change has done, or nothing. */
+export function showOutcome({ text, hold = null } = {}) {
+    endingHold = hold;
+    show(byId('outcome'), text && banner('info', 'Done.', text));
+}
+
+/** Whether this page has just released the hold by force. */
+export const isEnding = ({ token, session }) =>
+    endingHold?.token === token && (!endingHold.sessionId || endingHold.sessionId === session);
+
+/** Keeps the announcement of a hold's end from staying above the next holder. */
+export function updateOutcome({ holders, holderCount }) {
+    if (endingHold && holders.length === holderCount && !holders.some(isEnding))
+        showOutcome({ text: `The hold with token ${endingHold.token} has ended.` });
+}
+
+/** @param change is given the reason, and returns the outcome to show */
+function confirm({ question, consequence, verb, hasGrace, needsGrace = false }, change) {
     show(byId('question'), question);
     show(byId('consequence'), consequence);
     show(byId('proceed'), verb);
     byId('grace-field').hidden = !hasGrace;
+    byId('grace').required = needsGrace;
+    show(byId('default-grace'), needsGrace ? 'Choose…' : 'Until it has heard, or its lease has ended');
     return ask(byId('confirm'), async () => {
         try {
-            show(byId('outcome'), banner('info', 'Done.', await change(byId('reason').value)));
+            showOutcome(await change(byId('reason').value));
         } catch (failure) {
             if (!failure.isOutcomeUnknown) throw failure;
             throw new Error(`${sentence(failure.message)} It may have taken effect, and is safe to repeat.`);
@@ -71,11 +92,13 @@ function release({ name, token, sessionId, who, isNotified }) {
         ],
         verb: 'Release',
         hasGrace: true,
+        needsGrace: !isNotified,
     };
     return confirm(texts, async (reason) => {
-        const graceMillis = Number(byId('grace').value);
-        await post('force-release', { name, token, sessionId, graceMillis, reason });
-        return `The hold with token ${token} will end ${graceMillis ? `after ${duration(graceMillis)}` : 'now'}.`;
+        const graceMillis = byId('grace').value ? Number(byId('grace').value) : undefined;
+        const { leftMillis } = await post('force-release', { name, token, sessionId, graceMillis, reason });
+        const when = leftMillis == null ? 'is being released' : `will end within ${duration(leftMillis)}`;
+        return { text: `The hold with token ${token} ${when}.`, hold: { token, sessionId } };
     });
 }
 
@@ -88,7 +111,7 @@ function endSession({ id, who }) {
     };
     return confirm(texts, async (reason) => {
         await post('end-session', { id, reason });
-        return `Session ${id} has ended.`;
+        return { text: `Session ${id} has ended.` };
     });
 }
 

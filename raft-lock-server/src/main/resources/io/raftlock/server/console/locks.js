@@ -1,7 +1,7 @@
 // The list of locks, and one lock with its queue and its history.
 
 import { get, list, may } from './api.js';
-import { releaseButton } from './dialogs.js';
+import { isEnding, releaseButton } from './dialogs.js';
 import { html } from './dom.js';
 import { NONE, capital, count, printable } from './format.js';
 import { pastHolds } from './history.js';
@@ -98,7 +98,10 @@ function holders({ name, kind, holders: shown, holderCount }, mayFree) {
             cached && note(`cached, up to ${lastToken}`),
         ]),
         numberColumn('Held for', ({ heldMillis }) => optionalDuration(heldMillis)),
-        numberColumn('Time left', ({ leftMillis }) => optionalDuration(leftMillis)),
+        numberColumn('Time left', (holder) => [
+            optionalDuration(holder.leftMillis),
+            isEnding(holder) && note('being released by force'),
+        ]),
         mayFree && numberColumn('Action', (holder) => releaseButton(name, holder, holderCount > 1)),
     ];
     return [

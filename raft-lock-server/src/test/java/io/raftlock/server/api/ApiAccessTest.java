@@ -16,6 +16,7 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LocalCluster;
@@ -83,7 +84,7 @@ class ApiAccessTest {
                     try (Socket leader =
                             context(null).getSocketFactory().createSocket("127.0.0.1", port)) {
                         leader.setSoTimeout((int) Patience.LONG.toMillis());
-                        call(leader, new Request.Hello(2, 2));
+                        call(leader, new Request.Hello(6, 6));
                         return call(leader, request) instanceof Response.Done;
                     } catch (IOException failure) {
                         throw new UncheckedIOException(failure);
@@ -96,8 +97,13 @@ class ApiAccessTest {
         FramePipeline.writeFrame(new RequestFrame(0, 1, request), frame);
         frame.readBytes(node.getOutputStream(), frame.readableBytes());
         DataInputStream in = new DataInputStream(node.getInputStream());
-        return MessageCodec.decodeResponse(Unpooled.wrappedBuffer(in.readNBytes(in.readInt())))
-                .response();
+        ResponseFrame answer;
+        do {
+            answer =
+                    MessageCodec.decodeResponse(
+                            Unpooled.wrappedBuffer(in.readNBytes(in.readInt())));
+        } while (answer.isPush());
+        return answer.response();
     }
 
     private static void change(UserChange change) {
@@ -190,20 +196,19 @@ class ApiAccessTest {
                     .ok();
 
             assertThat(String.join("\n", audit.lines()))
-                    .contains("on-call from", "it hangs", "over HTTP from 127.0.0.1")
+                    .contains("on-call from", "it hangs", "on-call from 127.0.0.1 (HTTP)")
                     .doesNotContain(SECRET);
         }
     }
 
     @Test
-    void aCertificateCountsAtTheLeaderAlone() throws IOException {
+    void aCertificateCountsAtEveryNode() throws IOException {
         change(new UserChange.Add("billing", ""));
         Identity billing = AUTHORITY.client("billing", FROM, UNTIL);
 
-        assertThat(caller(cluster.leader(), billing).get("caller").text("/name"))
-                .isEqualTo("billing");
-        assertThat(caller(cluster.follower(1), billing).get("caller").refused(421, "NOT_LEADER"))
-                .contains(cluster.config(cluster.leader()).nodeId());
+        for (int node : cluster.running()) {
+            assertThat(caller(node, billing).get("caller").text("/name")).isEqualTo("billing");
+        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
-import io.raftlock.server.gateway.Follower;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.metrics.Activity;
 import io.raftlock.server.metrics.LockAges;
@@ -150,7 +149,7 @@ class ApiPortTest {
 
         @Override
         public GatewayNode gateway() {
-            return new Follower("");
+            return null;
         }
 
         @Override

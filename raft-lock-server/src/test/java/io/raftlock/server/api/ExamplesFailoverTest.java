@@ -3,7 +3,6 @@ package io.raftlock.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftlock.cli.Main;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.ClusterStatus;
@@ -16,6 +15,7 @@ import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.harness.host.SourceTree;
 import io.raftlock.server.Nginx;
 import io.raftlock.server.Patience;
+import io.raftlock.server.TestNodes;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -106,8 +106,8 @@ class ExamplesFailoverTest {
             List<String> command =
                     Programs.java(
                             List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-                            Main.class.getName(),
-                            List.of("server", "--config", spec.configFile().toString()));
+                            TestNodes.class.getName(),
+                            List.of(spec.configFile().toString()));
             NODES.add(new Node(spec, api, new ServerProcess(spec.id(), command, spec.logFile())));
         }
     }

@@ -1,105 +1,69 @@
 package io.raftlock.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.raftlock.connection.ClusterPin;
-import io.raftlock.connection.Connection;
-import io.raftlock.harness.cluster.ScriptedNode;
-import io.raftlock.protocol.InternalLimits;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.raftlock.connection.RequestWindow;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Login;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
-import io.raftlock.server.gateway.Connector;
-import io.raftlock.server.gateway.Follower;
-import io.raftlock.server.gateway.GatewayCaller;
-import io.raftlock.server.gateway.GatewayNode;
-import io.raftlock.server.gateway.GatewayPlatform;
-import io.raftlock.server.gateway.Link;
-import io.raftlock.server.log.Leadership;
+import io.raftlock.server.gateway.ScriptedLeader;
 import io.raftlock.server.wire.HttpNumbers;
-import io.raftlock.server.wire.Sockets;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** How a follower forwards requests to the leader. */
+/** How HTTP requests reach the leader, with a scripted leader and a virtual clock. */
 class GatewayTest {
+    private static final SessionKey SESSION =
+            new SessionKey(new SessionId(1), new SessionSecret(1, 2), 30_000);
+    private static final HttpCaller ANYONE = new HttpCaller("127.0.0.1", "", null, "");
+    private static final HttpCaller USER =
+            new HttpCaller("127.0.0.1", "", new Login("billing", "secret"), "");
+    private static final Request QUERY = new Request.DescribeCaller("");
+    private static final Response ALIVE =
+            new Response.KeptAlive(0, List.of(), List.of(), List.of());
+    private static final Response DENIED = new Response.Refused(ErrorCode.DENIED, "no");
 
-    /** Such a leader would keep the wait for good. */
-    @Test
-    void underAnOlderLeaderAWaitThatAsksToKeepItsPlaceLeavesTheQueue() {
-        SessionKey session = new SessionKey(new SessionId(1), new SessionSecret(1, 2), 30_000);
-        RequestNumber number = new RequestNumber(HttpNumbers.LOWEST);
-        List<Long> cancelled = new CopyOnWriteArrayList<>();
-        Function<Request, Response> script =
-                request -> {
-                    if (request instanceof Request.Hello) {
-                        return new Response.Welcome(2, "n2");
-                    } else if (request instanceof Request.Attach) {
-                        return new Response.Attached(session.id());
-                    } else if (request instanceof Request.Acquire) {
-                        return new Response.Queued(1);
-                    } else if (request instanceof Request.CancelAcquire cancel) {
-                        cancelled.add(cancel.acquireNumber());
-                        return new Response.Cancelled();
-                    }
-                    return new Response.KeptAlive(0, List.of(), cancelled, List.of());
-                };
-        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
-        try (ScriptedNode older = new ScriptedNode(script.andThen(Optional::of))) {
-            EventLoop loop = threads.next();
-            GatewayNode node = new Follower(older.address());
-            Connector connector = new Connector(loop, node, null);
-            Gateway gateway = new Gateway(connector, new Links(node, connector, 1));
-            Call call =
-                    new Call(
-                            new HttpCaller("127.0.0.1", "", null, ""),
-                            null,
-                            new CompletableFuture<>());
-            LockRequest lock = new LockRequest(new LockName("any"), number.value(), 0, "");
-            Acquisition acquisition = new Acquisition(gateway, call, session, number, lock, true);
-            CompletableFuture<?> answer =
-                    CompletableFuture.completedFuture(0L).thenComposeAsync(acquisition::run, loop);
+    private final List<Request> received = new ArrayList<>();
+    private Function<Request, Response> script = request -> null;
+    private Response attachResponse = new Response.Attached(SESSION.id());
+    private boolean knowsUser = true;
+    private final ScriptedLeader leader =
+            new ScriptedLeader(
+                    request -> {
+                        received.add(request);
+                        return Optional.ofNullable(
+                                request instanceof Request.Attach
+                                        ? attachResponse
+                                        : script.apply(request));
+                    });
+    private final Gateway gateway = new Gateway(leader, caller -> knowsUser, 4);
 
-            assertThatThrownBy(() -> answer.get(1, TimeUnit.MINUTES))
-                    .hasMessageContaining("was not granted in time");
-            assertThat(cancelled).containsExactly(number.value());
-        } finally {
-            Sockets.stop(threads).awaitUninterruptibly();
-        }
+    private String codeOf(CompletableFuture<?> result) {
+        leader.advance(6_000);
+        assertThat(result).isCompletedExceptionally();
+        return result.handle((value, failure) -> ApiError.of(failure).code()).join();
     }
 
     @Test
-    void aWaitThatTimesOutReturnsAGrantWhosePushWasLost() throws Exception {
-        SessionKey session = new SessionKey(new SessionId(1), new SessionSecret(1, 2), 30_000);
+    void aWaitThatTimesOutReturnsAGrantWhosePushWasLost() {
         RequestNumber number = new RequestNumber(HttpNumbers.LOWEST);
-        List<Long> cancelled = new CopyOnWriteArrayList<>();
-        Function<Request, Response> script =
+        List<Long> cancelled = new ArrayList<>();
+        script =
                 request ->
                         switch (request.kind()) {
-                            case HELLO -> new Response.Welcome(ProtocolLimits.NEWEST_VERSION, "n2");
-                            case ATTACH -> new Response.Attached(session.id());
                             case ACQUIRE -> new Response.Queued(1);
                             case CANCEL_ACQUIRE -> {
                                 cancelled.add(((Request.CancelAcquire) request).acquireNumber());
@@ -112,178 +76,102 @@ class GatewayTest {
                                             cancelled,
                                             List.of());
                         };
-        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
-        try (ScriptedNode leader = new ScriptedNode(script.andThen(Optional::of))) {
-            EventLoop loop = threads.next();
-            GatewayNode node = new Follower(leader.address());
-            Connector connector = new Connector(loop, node, null);
-            Call call =
-                    new Call(
-                            new HttpCaller("127.0.0.1", "", null, ""),
-                            null,
-                            new CompletableFuture<>());
-            Acquisition acquisition =
-                    new Acquisition(
-                            new Gateway(connector, new Links(node, connector, 1)),
-                            call,
-                            session,
-                            number,
-                            new LockRequest(new LockName("any"), number.value(), 0, ""),
-                            false);
-            assertThat(
-                            CompletableFuture.completedFuture(1L)
-                                    .thenComposeAsync(acquisition::run, loop)
-                                    .get(1, TimeUnit.MINUTES)
-                                    .get("token")
-                                    .asText())
-                    .isEqualTo("77");
-        } finally {
-            Sockets.stop(threads).awaitUninterruptibly();
-        }
+        CompletableFuture<ObjectNode> grant =
+                new Acquisition(
+                                gateway,
+                                new Call(ANYONE, null, new CompletableFuture<>()),
+                                SESSION,
+                                number,
+                                new LockRequest(new LockName("any"), number.value(), 0, ""),
+                                false)
+                        .run(1);
+        leader.advance(100);
+
+        assertThat(grant.getNow(null).get("token").asText()).isEqualTo("77");
     }
 
     @Test
     void aPendingRequestLeavesASilentLeaderAsSoonAsTheNodeHasLostIt() {
-        SilentCluster cluster = new SilentCluster();
-        Link link =
-                new Links(cluster, cluster, 1)
-                        .get(new HttpCaller("127.0.0.1", "", null, ""), null, session -> false);
-        cluster.runShortTimers();
-        assertThat(link.welcome()).isNotDone();
+        CompletableFuture<Response> answer = gateway.ask(ANYONE, QUERY);
+        leader.advance(500);
+        assertThat(answer).isNotDone();
 
-        cluster.leaderId = "n3";
-        cluster.runShortTimers();
+        script = request -> new Response.Done();
+        leader.push(new Response.NotLeader(""));
+        leader.advance(10);
 
-        assertThat(link.welcome().getNow(null)).isInstanceOf(Response.Unknown.class);
-        assertThat(cluster.shortTimers).as("an idle gateway does not poll").isEmpty();
-    }
-
-    /** A leader that never responds, and a clock on which no timeout is ever reached. */
-    private static final class SilentCluster implements GatewayNode, GatewayPlatform {
-        final List<Runnable> shortTimers = new ArrayList<>();
-        String leaderId = "n2";
-
-        void runShortTimers() {
-            List<Runnable> due = List.copyOf(shortTimers);
-            shortTimers.clear();
-            due.forEach(Runnable::run);
-        }
-
-        @Override
-        public Future<?> schedule(Runnable task, long delayMillis) {
-            if (delayMillis < 100) {
-                shortTimers.add(task);
-            }
-            return new CompletableFuture<>();
-        }
-
-        @Override
-        public Link toLeader(Leadership leadership, GatewayCaller caller) {
-            return new Link(
-                    this,
-                    null,
-                    (hello, pushes) ->
-                            new Connection(new EmbeddedChannel().eventLoop(), hello, pushes));
-        }
-
-        @Override
-        public Leadership leadership() {
-            return new Leadership("FOLLOWER", 1, false, leaderId);
-        }
-
-        @Override
-        public String addressOfOther(String memberId) {
-            return memberId + ":1";
-        }
-
-        @Override
-        public ClientPort clientPort() {
-            throw new UnsupportedOperationException("this node never leads");
-        }
-
-        @Override
-        public ClusterIdentity identity() {
-            return ClusterIdentity.UNKNOWN;
-        }
-
-        @Override
-        public ClusterPin cluster() {
-            return new ClusterPin("", warning -> {});
-        }
-
-        @Override
-        public long nanoTime() {
-            return 0;
-        }
-
-        @Override
-        public boolean isStopping() {
-            return false;
-        }
-
-        @Override
-        public InternalLimits limits() {
-            return InternalLimits.STANDARD;
-        }
+        assertThat(answer).isCompleted();
     }
 
     @Test
-    @Tag("slow")
-    void aLeaderThatDoesNotAnswerIsNamedWithItsAddress() {
-        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
-        try (ScriptedNode silent = new ScriptedNode(request -> Optional.empty())) {
-            EventLoop loop = threads.next();
-            GatewayNode node = new Follower(silent.address());
-            Connector connector = new Connector(loop, node, null);
-            Gateway gateway = new Gateway(connector, new Links(node, connector, 1));
-            HttpCaller caller = new HttpCaller("127.0.0.1", "", null, "");
-            CompletableFuture<Response> answer =
-                    CompletableFuture.completedFuture(new Request.DescribeCaller(""))
-                            .thenComposeAsync(request -> gateway.ask(caller, request), loop);
-            assertThatThrownBy(() -> answer.get(1, TimeUnit.MINUTES))
-                    .hasMessageContaining(
-                            "the leader n2 at its client address " + silent.address());
-        } finally {
-            Sockets.stop(threads).awaitUninterruptibly();
-        }
+    void onlyARequestThatChangesSomethingHasAnUnknownOutcomeAtASilentLeader() {
+        assertThat(codeOf(gateway.ask(ANYONE, QUERY))).isEqualTo("NO_LEADER");
+        assertThat(
+                        codeOf(
+                                gateway.ask(
+                                        ANYONE,
+                                        new Request.CloseSession(SESSION.id(), SESSION.secret()))))
+                .isEqualTo("OUTCOME_UNKNOWN");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"own", "foreign"})
-    void onlyALeaderOfTheSameClusterGetsTheCallersSecret(String clusterId) throws Exception {
-        Login login = new Login("billing", "secret");
-        List<Request> received = new CopyOnWriteArrayList<>();
-        EventLoopGroup threads = Sockets.loops(1, "gateway-test");
-        try (ScriptedNode leader =
-                new ScriptedNode(
-                        request -> {
-                            received.add(request);
-                            return Optional.of(
-                                    request instanceof Request.Hello
-                                            ? new Response.Welcome(4, "n2")
-                                            : new Response.ClusterView(clusterId, List.of()));
-                        })) {
-            EventLoop loop = threads.next();
-            Connector connector = new Connector(loop, new Follower(leader.address()), null);
-            Response greeting =
-                    loop.submit(
-                                    () ->
-                                            connector
-                                                    .toNode(
-                                                            leader.address(),
-                                                            new HttpCaller(
-                                                                    "127.0.0.1", "", login, ""))
-                                                    .welcome())
-                            .get()
-                            .get();
-
-            assertThat(greeting instanceof Response.Welcome).isEqualTo(clusterId.equals("own"));
-            assertThat(
-                            received.contains(
-                                    new Request.Hello(2, ProtocolLimits.NEWEST_VERSION, login)))
-                    .isEqualTo(clusterId.equals("own"));
-        } finally {
-            Sockets.stop(threads).awaitUninterruptibly();
+    @Test
+    void aKeepAlivePassesTheWorkOfItsSession() {
+        script = request -> request instanceof Request.KeepAlive ? ALIVE : null;
+        for (long number = 1; number <= 1_000; number++) {
+            LockRequest lock = new LockRequest(new LockName("any"), number, 0, "m".repeat(1_000));
+            CompletableFuture<Response> unused =
+                    gateway.ask(
+                            ANYONE,
+                            SESSION,
+                            new Request.Acquire(SESSION.id(), number, 0, true, lock));
         }
+        leader.advance(100);
+        CompletableFuture<?> keptAlive = gateway.keepAlive(ANYONE, SESSION, List.of());
+        leader.advance(2);
+
+        assertThat(keptAlive).isCompleted();
+        assertThat(received).hasSizeBetween(200, RequestWindow.MIN_BYTES / 1_000);
+    }
+
+    @Test
+    void aDenialIsForbiddenForAUserAndUnauthenticatedForAnybodyElse() {
+        script = request -> DENIED;
+
+        assertThat(codeOf(gateway.ask(USER, QUERY))).isEqualTo("DENIED");
+        assertThat(codeOf(gateway.ask(ANYONE, QUERY))).isEqualTo("UNAUTHENTICATED");
+        knowsUser = false;
+        assertThat(codeOf(gateway.ask(USER, QUERY))).isEqualTo("UNAUTHENTICATED");
+    }
+
+    @Test
+    void wrongCredentialsDoNotUseASessionThroughAFollower() {
+        knowsUser = false;
+        script = request -> request.equals(QUERY) ? DENIED : ALIVE;
+
+        assertThat(codeOf(gateway.keepAlive(USER, SESSION, List.of())))
+                .isEqualTo("UNAUTHENTICATED");
+        assertThat(received).containsExactly(QUERY);
+    }
+
+    @Test
+    void aUserWhomOnlyTheLeaderKnowsYetIsServed() {
+        knowsUser = false;
+        script = request -> ALIVE;
+        CompletableFuture<?> keptAlive = gateway.keepAlive(USER, SESSION, List.of());
+        leader.advance(100);
+
+        assertThat(keptAlive).isCompleted();
+    }
+
+    @Test
+    void anExpiredSessionCanStillBeClosed() {
+        attachResponse = new Response.Refused(ErrorCode.SESSION_EXPIRED, "");
+        script = request -> new Response.SessionClosed();
+        CompletableFuture<?> keptAlive = gateway.keepAlive(ANYONE, SESSION, List.of());
+        CompletableFuture<?> closed =
+                gateway.ask(ANYONE, new Request.CloseSession(SESSION.id(), SESSION.secret()));
+
+        assertThat(codeOf(keptAlive)).isEqualTo("SESSION_EXPIRED");
+        assertThat(closed).isCompleted();
     }
 }

@@ -369,7 +369,24 @@ class HttpApiTest {
                 .ok();
         assertThat(other.keepAlive(first, grant).text("/held/0/recalled")).isEqualTo("true");
 
-        follower.withAdminSecret().post("force-release", now).ok();
+        // The holder never confirms, so by default its hold lasts for its TTL.
+        assertThat(
+                        follower.withAdminSecret()
+                                .post("force-release", now)
+                                .ok()
+                                .get("leftMillis")
+                                .asLong())
+                .isBetween(1_000L, 3_601_000L);
+        assertThat(other.keepAlive(first, grant).text("/held/0/leftMillis")).isEqualTo("1");
+
+        Object[] atOnce = {"name", "hung", "token", grant.text("/token"), "graceMillis", 0};
+        assertThat(
+                        follower.withAdminSecret()
+                                .post("force-release", atOnce)
+                                .ok()
+                                .get("leftMillis")
+                                .asLong())
+                .isLessThan(1_000);
         other.acquire(second, 1, "hung", "waitMillis", LONG_WAIT).ok();
         assertThat(other.keepAlive(first, grant).text("/lost/0")).isEqualTo(grant.text("/hold"));
         follower.withAdminSecret().post("force-release", now).refused(409, "NOT_HOLDER");

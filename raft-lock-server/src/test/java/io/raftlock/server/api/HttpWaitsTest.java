@@ -248,7 +248,7 @@ class HttpWaitsTest {
             holds.add(new HoldKey(hold.number() + 2L * count, hold.token(), hold.name()).text());
         }
 
-        for (int count = 0; count <= LargeBodies.MAX_AT_ONCE; count++) {
+        for (int count = 0; count <= SessionEndpoints.MAX_LARGE_KEEP_ALIVES; count++) {
             Answer answer = follower.post("keep-alive", "session", caller, "holds", holds);
             assertThat(answer.ok().get("held")).hasSize(1);
             assertThat(answer.ok().get("lost")).hasSize(499);

@@ -3,7 +3,6 @@ package io.raftlock.server.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
 
 import java.nio.charset.StandardCharsets;
@@ -20,8 +19,8 @@ public final class VirtualApi {
     /**
      * @param capacity in links to the leader, and in waits
      */
-    public VirtualApi(GatewayPlatform platform, GatewayNode node, int capacity) {
-        Gateway gateway = new Gateway(platform, new Links(node, platform, capacity));
+    public VirtualApi(GatewayPlatform platform, int capacity) {
+        Gateway gateway = new Gateway(platform, caller -> true, capacity);
         endpoints.addAll(new SessionEndpoints(gateway).all());
         endpoints.addAll(new LockEndpoints(gateway, capacity).all());
     }

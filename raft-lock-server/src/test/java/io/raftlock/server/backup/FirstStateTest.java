@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.server.lock.LogPosition;
-import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Snapshot;
 
 import org.junit.jupiter.api.Test;
@@ -67,6 +66,6 @@ class FirstStateTest {
     }
 
     private static Snapshot first(Snapshot copy) {
-        return FirstState.of(copy, 1L << 55, 1, Membership.UNKNOWN);
+        return Restored.state(copy, 1L << 55, 1);
     }
 }

@@ -42,7 +42,10 @@ class AdminSecretTest {
     @ParameterizedTest
     @ValueSource(strings = {"a#b*c&d!e", "a#b*c&d!e # comment", "!!str a#b*c&d!e", "${S} #comment"})
     void aSecretThatYamlReadsWholeNeedsNone(String text) throws IOException {
-        assertThat(ConfigLoader.load(fileWith(text), Map.of("S", "a#b*c&d!e")::get).adminSecret())
+        assertThat(
+                        new ConfigLoader(fileWith(text), Map.of("S", "a#b*c&d!e")::get)
+                                .node()
+                                .adminSecret())
                 .contains(new AdminSecret("a#b*c&d!e"));
     }
 
@@ -63,7 +66,7 @@ class AdminSecretTest {
 
         assertThatThrownBy(() -> new ConfigLoader(trial, environment::get).node())
                 .hasMessageContaining("admin-secret: found the public secret");
-        assertThat(new ConfigLoader(trial, name -> null).node().server().adminSecret()).isPresent();
+        assertThat(new ConfigLoader(trial, name -> null).node().adminSecret()).isPresent();
     }
 
     private Path fileWith(String secret) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.harness.host.SourceTree;
+import io.raftlock.io.HostPort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,10 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 class ConfigLoaderTest {
     private static final String VALID =
@@ -49,7 +53,7 @@ class ConfigLoaderTest {
 
     @Test
     void everyKeyIsRead() throws IOException {
-        ServerConfig config = load(VALID);
+        NodeConfig config = load(VALID);
 
         assertThat(config.nodeId()).isEqualTo("n1");
         assertThat(config.cluster()).isEqualTo("test");
@@ -57,17 +61,15 @@ class ConfigLoaderTest {
         assertThat(config.clientAddress()).isEqualTo(new HostPort("127.0.0.1", 7401));
         assertThat(config.members()).hasSize(3);
         assertThat(config.self().raft()).hasToString("127.0.0.1:7101");
-        assertThat(config.session().min()).isEqualTo(Duration.ofMillis(500));
-        assertThat(config.session().max()).isEqualTo(Duration.ofHours(1));
-        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(100, 1000, 64));
-        assertThat(config.snapshot())
-                .isEqualTo(new ServerConfig.Snapshots(Duration.ofSeconds(2), 50));
+        assertThat(config.get(ConfigKeys.MIN_TTL)).isEqualTo(Duration.ofMillis(500));
+        assertThat(config.get(ConfigKeys.MAX_TTL)).isEqualTo(Duration.ofHours(1));
+        assertThat(limitsOf(config)).containsExactly(100, 1000, 64, Duration.ofSeconds(2), 50);
         assertThat(config.warnings()).isEmpty();
     }
 
     @Test
     void whatIsLeftOutHasADefault() throws IOException {
-        ServerConfig config =
+        NodeConfig config =
                 load(
                         """
                         node-id: n1
@@ -80,26 +82,31 @@ class ConfigLoaderTest {
         assertThat(config.dataDir()).isEqualTo(Path.of("/var/lib/raft-lock"));
         assertThat(config.raftAddress()).hasToString("h1:7101");
         assertThat(config.clientAddress()).hasToString("h1:7401");
-        assertThat(config.session())
-                .isEqualTo(
-                        new ServerConfig.SessionTtls(Duration.ofSeconds(1), Duration.ofHours(1)));
-        assertThat(config.limits()).isEqualTo(new ServerConfig.Limits(10_000, 16_384, 256));
-        assertThat(config.snapshot())
-                .isEqualTo(new ServerConfig.Snapshots(Duration.ofMinutes(5), 1_000));
+        assertThat(config.get(ConfigKeys.MIN_TTL)).hasSeconds(1);
+        assertThat(config.get(ConfigKeys.MAX_TTL)).hasHours(1);
+        assertThat(limitsOf(config))
+                .containsExactly(10_000, 16_384, 256, Duration.ofMinutes(5), 1_000);
+    }
+
+    private static List<Object> limitsOf(NodeConfig config) {
+        return List.of(
+                config.get(ConfigKeys.CONNECTIONS),
+                config.get(ConfigKeys.OUTSTANDING_COMMANDS),
+                config.get(ConfigKeys.LOW_DISK_MIB),
+                config.get(ConfigKeys.SNAPSHOT_INTERVAL),
+                config.get(ConfigKeys.SNAPSHOT_MARGIN));
     }
 
     @Test
     void aGroupWithoutKeysIsLikeNone() throws IOException {
         String empty = VALID.replaceAll("(?s)session:.*limits:", "session:\nlimits:");
 
-        assertThat(load(empty).session())
-                .isEqualTo(
-                        new ServerConfig.SessionTtls(Duration.ofSeconds(1), Duration.ofHours(1)));
+        assertThat(load(empty).get(ConfigKeys.MIN_TTL)).hasSeconds(1);
     }
 
     @Test
     void variablesOfTheEnvironmentStandForTheirValues() throws IOException {
-        ServerConfig config =
+        NodeConfig config =
                 load(
                         VALID.replace("data-dir: data", "data-dir: /srv/${HOST}/${N}")
                                 .replace("node-id: n1", "node-id: n${N}")
@@ -109,7 +116,7 @@ class ConfigLoaderTest {
         assertThat(config.dataDir()).isEqualTo(Path.of("/srv/lock1/1"));
         assertThat(config.clientAddress()).hasToString("lock1:7401");
         assertThat(config.self().client()).hasToString("lock1:7401");
-        assertThat(config.snapshot().margin()).isEqualTo(10);
+        assertThat(config.get(ConfigKeys.SNAPSHOT_MARGIN)).isEqualTo(10);
     }
 
     @Test
@@ -122,7 +129,7 @@ class ConfigLoaderTest {
 
     @Test
     void blanksAroundValuesAreNoPartOfThem() throws IOException {
-        ServerConfig config =
+        NodeConfig config =
                 load(
                         VALID.replace("node-id: n1", "node-id: \" n1\u00a0\"")
                                 .replace("cluster: test", "cluster: 'test '")
@@ -130,7 +137,7 @@ class ConfigLoaderTest {
 
         assertThat(config.nodeId()).isEqualTo("n1");
         assertThat(config.cluster()).isEqualTo("test");
-        assertThat(config.snapshot().margin()).isEqualTo(50);
+        assertThat(config.get(ConfigKeys.SNAPSHOT_MARGIN)).isEqualTo(50);
     }
 
     @ParameterizedTest
@@ -150,12 +157,12 @@ class ConfigLoaderTest {
     @Test
     void filesForTlsAreRelativeToTheConfiguration() throws IOException {
         String tls = "tls: {certificate: tls/n1.pem, key: /etc/n1.key, authority: tls/ca.pem}\n";
-        ServerConfig.Tls expected =
-                new ServerConfig.Tls(
+        NodeConfig.Tls expected =
+                new NodeConfig.Tls(
                         folder.resolve("tls/n1.pem"),
                         Path.of("/etc/n1.key"),
                         folder.resolve("tls/ca.pem"),
-                        ServerConfig.Tls.Mode.REQUIRED);
+                        NodeConfig.Tls.Mode.REQUIRED);
 
         assertThat(load(VALID + tls).tls()).contains(expected);
         assertThat(ConfigLoader.loadTls(folder.resolve("node.yaml"))).contains(expected);
@@ -163,23 +170,10 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aNodeThatOthersReachWithoutTlsIsExposedUnlessThatIsMeant() throws IOException {
-        String tls = "tls: {certificate: c, key: k, authority: a}\n";
-
-        assertThat(load(VALID).exposure()) // It listens to nodes on all interfaces.
-                .contains("accepts connections from other machines without TLS");
-        assertThat(load(VALID.replace("0.0.0.0", "127.0.0.1")).exposure()).isEmpty();
-        assertThat(load(VALID + "insecure: true\n").exposure()).isEmpty();
-        assertThat(load(VALID + tls).exposure()).isEmpty();
-        assertThat(load(VALID + tls.replace("}", ", mode: optional}")).exposure())
-                .contains("also accepts connections without TLS, because tls.mode is optional");
-    }
-
-    @Test
     void theReadyConfigurationsAreValid() {
         for (int node = 1; node <= 3; node++) {
             Path file = SourceTree.file("config/node" + node + ".yaml");
-            ServerConfig config = ConfigLoader.of(file).node().server();
+            NodeConfig config = ConfigLoader.of(file).node();
 
             assertThat(config.nodeId()).isEqualTo("n" + node);
             assertThat(config.self().raft().port()).isEqualTo(7100 + node);
@@ -227,7 +221,7 @@ class ConfigLoaderTest {
                     min-ttl: 500ms           | ttl: 500ms                   | :11: session.ttl: unknown key, expected one of max-ttl, min-ttl
                     '{id: n2,'               | '{name: x, id: n2,'          | :8: members[1].name: unknown key, expected one of client, id, raft
                     cluster: test            | 'redis.max-ttl: 30s'         | :2: redis.max-ttl: unknown key, expected nested keys: write "redis: {max-ttl: VALUE}"
-                    cluster: test            | node-id: n2                  | :2: Duplicate field 'node-id'
+                    cluster: test            | node-id: n2                  | :2: node-id: found this key a second time
                     node-id: n1              | cluster2: 1                  | unknown key
                     node-id: n1              | 'node-id:'                   | :1: node-id: missing, expected the id of one of the members
                     data-dir: data           | '# none'                     | : data-dir: missing, expected a directory used only by this node
@@ -251,7 +245,7 @@ class ConfigLoaderTest {
                     raft-address: 0.0.0.0    | 'raft-address: a/b'          | :4: raft-address: found "a/b:7101", expected host:port
                     raft-address: 0.0.0.0:7101 | raft-address: 0.0.0.0:7102 | :4: raft-address: found port 7102, expected 7101
                     client-address: 127.0.0.1:7401 | 'admin-address: 127.0.0.1:7401' | :5: admin-address: found 127.0.0.1:7401, which this node already uses
-                    client-address: 127.0.0.1:7401 | 'client-address: 0.0.0.0:7101' | :5: client-address: found 0.0.0.0:7101, which is also the raft address
+                    client-address: 127.0.0.1:7401 | 'client-address: 0.0.0.0:7101' | :5: client-address: found 0.0.0.0:7101, which this node already uses
                     min-ttl: 500ms           | min-ttl: 2                   | :11: session.min-ttl: found "2", expected a duration such as 500ms, 2s, 10m or 1h
                     min-ttl: 500ms           | min-ttl: 499ms               | :11: session.min-ttl: found 499ms, expected a duration from 500ms to 24h
                     max-ttl: 1h              | max-ttl: 25h                 | :12: session.max-ttl: found 25h, expected a duration from 500ms to 24h
@@ -267,6 +261,9 @@ class ConfigLoaderTest {
                     margin: 50               | margin: 999999999            | :19: snapshot.margin: found 999999999, expected a number from 0 to 100000000
                     'session:'               | 'session: 5'                 | :10: session: expected nested keys
                     cluster: test            | cluster: null                | :2: cluster: found null, expected a value: set one, or remove the key
+                    cluster: test            | 'cluster: *prod'             | :2: cluster: YAML would shorten this unquoted value
+                    cluster: test            | 'cluster: !new prod'         | :2: cluster: YAML would shorten this unquoted value
+                    cluster: test            | 'metrics: {ignored-prefixes: [a, ~]}' | :2: metrics.ignored-prefixes[1]: found
                     cluster: test            | cluster: ~                   | :2: cluster: found null, expected a value
                     node-id: n1              | node-id:n1                   | :1: node-id: found no space after the colon, expected "node-id: n1"
                     cluster: test            | 'insecure: yes'              | :2: insecure: found "yes", expected true or false
@@ -324,6 +321,19 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void theLongestListAndValueThatFitAreRead() throws IOException {
+        String hosts =
+                IntStream.range(0, 70_000)
+                        .mapToObj(at -> "- h" + at + "\n")
+                        .collect(Collectors.joining());
+
+        assertThat(load(VALID + "api-hosts:\n" + hosts).get(ConfigKeys.API_HOSTS)).hasSize(70_000);
+        assertRefused(
+                VALID + "admin-secret: 'a" + " ".repeat(1_000_000) + "b'",
+                "found 1000002 characters");
+    }
+
+    @Test
     void aSecondDocumentIsRefused() {
         assertRefused(VALID + "---\nnode-id: n2\n", "found a second document, expected one");
     }
@@ -334,14 +344,14 @@ class ConfigLoaderTest {
 
         assertThatThrownBy(() -> ConfigLoader.load(missing))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("%s: does not exist: give the path of a node's configuration", missing);
+                .hasMessage("%s: does not exist", missing);
     }
 
     @Test
     void aDirectoryIsNamed() {
         assertThatThrownBy(() -> ConfigLoader.load(folder))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("%s: is a directory, expected a YAML file", folder);
+                .hasMessage("%s: is a directory, expected a file", folder);
     }
 
     @Test
@@ -357,7 +367,7 @@ class ConfigLoaderTest {
         assertThatThrownBy(() -> ConfigLoader.load(loop))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(loop + ": cannot be read (")
-                .hasMessageEndingWith("): give the user that runs the node read access");
+                .hasMessageEndingWith("also on its directory");
     }
 
     @Test
@@ -367,7 +377,7 @@ class ConfigLoaderTest {
 
         assertThatThrownBy(() -> ConfigLoader.load(file))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("%s: is not UTF-8 text, expected a YAML file", file);
+                .hasMessage("%s: is not UTF-8 text: save it as UTF-8, or check the path", file);
     }
 
     @Test
@@ -377,7 +387,7 @@ class ConfigLoaderTest {
 
         assertThatThrownBy(() -> ConfigLoader.load(file))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("%s: is larger than 1 MiB, expected a YAML file", file);
+                .hasMessage("%s: is larger than 1 MiB: check the path", file);
     }
 
     private void assertRefused(String yaml, String message) {
@@ -389,9 +399,9 @@ class ConfigLoaderTest {
                 .doesNotContain("\n");
     }
 
-    private ServerConfig load(String yaml) throws IOException {
+    private NodeConfig load(String yaml) throws IOException {
         Path file = folder.resolve("node.yaml");
         Files.writeString(file, yaml);
-        return ConfigLoader.load(file, ENVIRONMENT::get);
+        return new ConfigLoader(file, ENVIRONMENT::get).node();
     }
 }

@@ -28,15 +28,15 @@ class ConfigOptionsTest {
 
     @Test
     void keysOfTheFileAreOptionsAndTheOthersHaveTheirDefaults() {
-        ServerConfig config =
+        NodeConfig config =
                 ConfigOptions.read(options("session.min-ttl", "5s", "limits.connections", "7"));
         assertThat(config.nodeId()).isEqualTo("n1");
         assertThat(config.cluster()).isEqualTo("raft-lock");
         assertThat(config.dataDir()).isEqualTo(Path.of("/data/n1"));
         assertThat(config.clientAddress()).hasToString("127.0.0.1:7401");
-        assertThat(config.session().min()).isEqualTo(Duration.ofSeconds(5));
-        assertThat(config.session().max()).isEqualTo(Duration.ofHours(1));
-        assertThat(config.limits().connections()).isEqualTo(7);
+        assertThat(config.get(ConfigKeys.MIN_TTL)).isEqualTo(Duration.ofSeconds(5));
+        assertThat(config.get(ConfigKeys.MAX_TTL)).isEqualTo(Duration.ofHours(1));
+        assertThat(config.get(ConfigKeys.CONNECTIONS)).isEqualTo(7);
     }
 
     @Test

@@ -38,7 +38,7 @@ class SecretRedactionTest {
                         """
                                 .formatted(line));
 
-        assertThatThrownBy(() -> ConfigLoader.load(file, variable -> null))
+        assertThatThrownBy(() -> new ConfigLoader(file, variable -> null).node())
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(problem)
                 .hasMessageNotContaining("swordfish");

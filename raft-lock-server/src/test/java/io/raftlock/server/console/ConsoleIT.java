@@ -316,7 +316,7 @@ class ConsoleIT {
         signIn("", LocalCluster.ADMIN_SECRET);
         browser.go("lock?name=job", "Reserved", "Reservation");
         browser.click(ACTION);
-        browser.type("run it now", Keys.TAB, Keys.ARROW_UP);
+        browser.type("run it now", Keys.TAB, Keys.ARROW_DOWN);
         browser.click("#proceed");
         browser.await("[aria-label=Holders]", "second");
     }
@@ -362,9 +362,8 @@ class ConsoleIT {
         assertThat(hung.releaseRequested().toCompletableFuture()).isNotDone();
         assertThat(browser.focused()).isEqualTo("Release…");
 
-        browser.type(
-                Keys.ENTER, "it hangs", Keys.TAB, Keys.ARROW_UP, Keys.TAB, Keys.TAB, Keys.ENTER);
-        browser.await("#outcome", "will end now");
+        browser.type(Keys.ENTER, "it hangs", Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
+        browser.await("#outcome", "has ended");
         assertThat(hung.releaseRequested())
                 .succeedsWithin(Patience.LONG)
                 .asString()

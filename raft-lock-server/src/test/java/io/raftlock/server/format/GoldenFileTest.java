@@ -58,6 +58,11 @@ class GoldenFileTest {
         assertHasItsBytes("entry-transact-counts", Samples.withCounts());
     }
 
+    @Test
+    void theSafeDefaultsHaveTheirBytes() throws IOException, DamagedSnapshotException {
+        assertHasItsBytes("snapshot-9", Samples.withSafeDefaults());
+    }
+
     private static void assertHasItsBytes(String name, Command command) throws IOException {
         Entry entry = new Entry(1_000, List.of(command));
         byte[] golden = golden(name, EntryCodec.encode(entry));
@@ -103,9 +108,9 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        // Beside those of the kinds: eight formats of snapshots, and two files each with proxies
+        // Beside those of the kinds: nine formats of snapshots, and two files each with proxies
         // and counts.
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 8L + 4;
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 9L + 4;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

@@ -26,7 +26,7 @@ import java.util.zip.GZIPInputStream;
  * and the digest after it, as a release with that format computed it. Together, the logs depend on
  * every method of {@code Rules}.
  *
- * <p>The entries are random, except in {@code format-5-rules} and the restored log, which reach the
+ * <p>The entries are random, except in the {@code rules} logs and the restored one, which reach the
  * rules that chance misses. One of these rules changes no state, so {@code format-5-rules} also
  * counts each entry's notices.
  */
@@ -43,7 +43,8 @@ class OldLogReplayTest {
         "format-7-b, 500",
         "format-8-a, 500", // By 0.4.0. Begins in format 7.
         "format-8-b, 500", // By 0.5.0, like the next.
-        "format-8-late-raise, 500" // Begins in format 1, as every new cluster does.
+        "format-8-late-raise, 500", // Begins in format 1, as every new cluster does.
+        "format-9-rules, 17" // By 0.5.0 until the format rises.
     })
     void everyEntryLeadsToTheSameDigest(String log, int entries) throws IOException {
         replay(new LockStateMachine(), "replay/" + log, entries);

@@ -35,6 +35,7 @@ import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.SetPass;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Snapshots;
 import io.raftlock.server.lock.SpareTokens;
 import io.raftlock.server.lock.User;
 
@@ -148,9 +149,9 @@ final class Samples {
                                     true,
                                     new LockRequest(NAME, 3, 0, "why", LockMode.semaphore(6, 4))));
             case RESIZE_WITH_LIFETIME ->
-                    Command.of(new Request.ResizeWithLifetime(SESSION, 9, 8, NAME, 6, 5_000));
+                    Command.of(new Request.ResizeSemaphore(SESSION, 9, 8, NAME, 6, 5_000));
             case COUNT_DOWN_WITH_LIFETIME ->
-                    Command.of(new Request.CountDownWithLifetime(SESSION, 9, 8, NAME, 6, 2, 5_000));
+                    Command.of(new Request.CountDown(SESSION, 9, 8, NAME, 6, 2, 5_000));
             case DELETE -> Command.of(new Request.Delete(SESSION, 9, 8, NAME, LockMode.Kind.LATCH));
             case TRANSACT -> Command.of(new Request.Transact(SESSION, 9, 8, EXTEND_KEY));
             case SET_KEY_LIMITS -> new Command.SetKeyLimits(KEY_LIMITS);
@@ -174,7 +175,7 @@ final class Samples {
 
     /** An acquire on behalf of callers that wait in their client. */
     static Command proxy() {
-        return new Command.Numbered(new Request.Acquire(SESSION, 7, 5, true, CACHED), PROXY);
+        return Command.of(new Request.Acquire(SESSION, 7, 5, true, CACHED, PROXY));
     }
 
     /** A snapshot in which one proxy holds a lock and another waits for it. */
@@ -188,7 +189,7 @@ final class Samples {
                         new SpareTokens(0x7002, 4_094));
         LockRecord lock =
                 new LockRecord(CACHED.name(), hold, List.of(new Claim(SESSION, 9, CACHED, PROXY)));
-        return new Snapshot(1, 2, 3, Snapshot.LIFETIMES_FORMAT, List.of(), List.of(lock));
+        return Snapshots.of(1, 2, 3, Snapshot.LIFETIMES_FORMAT, List.of(), List.of(lock));
     }
 
     private static LockRequest lockWithOptions() {
@@ -238,7 +239,7 @@ final class Samples {
                         .filter(kind -> kind != Outcome.Kind.TRANSACTED)
                         .map(kind -> new SessionRecord.Answer(10 + kind.ordinal(), outcome(kind)))
                         .toList();
-        return new Snapshot(
+        return Snapshots.of(
                 99,
                 123_456,
                 0x7000_0000L,
@@ -271,10 +272,13 @@ final class Samples {
                                 new SessionSecret(1, 2),
                                 500,
                                 new ClientMetadata("", "", 0),
+                                User.ANYONE.id(),
                                 0x1002,
                                 format == 1 ? 0 : 130_000,
                                 0,
-                                hasRecalls ? List.of(overQuota) : List.of())),
+                                hasRecalls ? List.of(overQuota) : List.of(),
+                                List.of(),
+                                BigInteger.ZERO)),
                 List.of(
                         new LockRecord(
                                 NAME,
@@ -348,12 +352,15 @@ final class Samples {
                         new SessionSecret(3, 4),
                         600,
                         CLIENT,
+                        User.ANYONE.id(),
                         0x1003,
                         0,
                         0,
                         List.of(
                                 new SessionRecord.Answer(1, refused),
-                                new SessionRecord.Answer(2, outcome(Outcome.Kind.TRANSACTED)))));
+                                new SessionRecord.Answer(2, outcome(Outcome.Kind.TRANSACTED))),
+                        List.of(),
+                        BigInteger.ZERO));
         return new Snapshot(
                 older.appliedIndex(),
                 older.clockMillis(),
@@ -380,7 +387,8 @@ final class Samples {
                         123_700,
                         "x"),
                 KEY_LIMITS,
-                List.of());
+                List.of(),
+                0);
     }
 
     private static LockRecord secondLock(int format, SessionId other) {
@@ -424,7 +432,7 @@ final class Samples {
 
     /** A snapshot with many locks, which fills the buffers more than once. */
     static Snapshot large(int locks) {
-        return new Snapshot(
+        return Snapshots.of(
                 1,
                 2,
                 3,
@@ -446,7 +454,7 @@ final class Samples {
     static Snapshot withNesting() {
         Grant hold = new Grant(new Claim(SESSION, 8, CACHED), 0x6006, 120_000, 0);
         Claim nested = new Claim(SESSION, 9, CACHED, ExtraTerms.NONE.with(ExtraTerm.NESTED_IN, 8));
-        return new Snapshot(
+        return Snapshots.of(
                 1,
                 2,
                 3,
@@ -469,7 +477,7 @@ final class Samples {
                         List.of(new SessionRecord.Answer(200L << 31, new Outcome.Released())),
                         List.of(),
                         BigInteger.valueOf(0x80f6));
-        return new Snapshot(1, 2, 3, Snapshot.DISCARDS_FORMAT, List.of(session), List.of());
+        return Snapshots.of(1, 2, 3, Snapshot.DISCARDS_FORMAT, List.of(session), List.of());
     }
 
     static Snapshot withCountAndReceipt() {
@@ -497,7 +505,42 @@ final class Samples {
                 List.of(new LockRecord(name, key, List.of())),
                 Deferred.NONE,
                 KEY_LIMITS,
-                List.of(new Receipt(-5, 6, 13_500)));
+                List.of(new Receipt(-5, 6, 13_500)),
+                0);
+    }
+
+    /** A user who requires a secret, an immediate recall, and the longest lease. */
+    static Snapshot withSafeDefaults() {
+        SessionRecord session =
+                new SessionRecord(
+                        SESSION,
+                        SECRET,
+                        500,
+                        CLIENT,
+                        USER.id(),
+                        0x1002,
+                        0,
+                        0,
+                        List.of(),
+                        List.of(new Recall(2, 0x5005, 88, false, true)),
+                        BigInteger.ZERO);
+        return new Snapshot(
+                1,
+                2,
+                3,
+                0,
+                Snapshot.SAFE_DEFAULTS_FORMAT,
+                Membership.UNKNOWN,
+                List.of(new User(USER.id(), USER.name(), USER.secretHash(), USER.rights(), true)),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(session),
+                List.of(lock(NAME, SESSION)),
+                Deferred.NONE,
+                KEY_LIMITS,
+                List.of(),
+                600_000);
     }
 
     static Command withCounts() {

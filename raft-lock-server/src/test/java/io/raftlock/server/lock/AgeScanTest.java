@@ -58,6 +58,18 @@ class AgeScanTest {
     }
 
     @Test
+    void aRepeatedResultKeepsAgeing() {
+        hold(session.acquire("first"));
+        queue(session.acquire("first", 2), 3_000);
+        AgeScan later = new AgeScan(List.of(), NOW_MILLIS + 500, wait -> 0);
+
+        later.repeat(scan());
+
+        assertThat(later.holdMillis()).isEqualTo(9_500);
+        assertThat(later.waitMillis()).isEqualTo(7_500);
+    }
+
+    @Test
     void aLockThatPassesToAWaiterIsNoLongerTheOldest() {
         long token = hold(session.acquire("first"));
         hold(session.acquire("second"));

@@ -212,9 +212,10 @@ final class BulkLog {
 
     /** Returns the acquire that waits for a client's local queue. */
     Command proxy(SessionId session, String name, long owner) {
-        return new Command.Numbered(
-                acquire(session, cached(name, owner)).request(),
-                ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1));
+        return Command.of(
+                ExtraTerms.NONE
+                        .with(ExtraTerm.HAND_OFF, 1)
+                        .addTo((Request.Acquire) acquire(session, cached(name, owner)).request()));
     }
 
     Command cancel(SessionId session, long acquire) {
@@ -255,7 +256,7 @@ final class BulkLog {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Request.ResizeWithLifetime(
+                        new Request.ResizeSemaphore(
                                 id, number, upTo, new LockName(name), permits, lifetimeMillis));
     }
 
@@ -263,7 +264,7 @@ final class BulkLog {
         return next(
                 session,
                 (id, number, upTo) ->
-                        new Request.CountDownWithLifetime(
+                        new Request.CountDown(
                                 id, number, upTo, new LockName(name), count, 1, lifetimeMillis));
     }
 

@@ -85,10 +85,11 @@ class CachedHoldTest {
         assertThat(log.notices()).containsExactly(new Notice.HoldRecalled(a.id(), recall, ""));
         log.restart();
         log.apply(a.renew("x", hold.token()));
-        assertThat(log.machine().recalls(a.id(), 0)).containsExactly(recall);
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE))
+                .containsExactly(recall);
         assertThat(log.machine().spareTokens(log.hold("x"))).isEqualTo(SpareTokens.NONE);
         log.apply(a.release("x", hold.token()));
-        assertThat(log.machine().recalls(a.id(), 0)).isEmpty();
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE)).isEmpty();
     }
 
     @Test
@@ -104,8 +105,9 @@ class CachedHoldTest {
                         .mapToObj(at -> b.acquire("x" + at))
                         .map(Command::of)
                         .toArray(Command[]::new));
-        assertThat(log.machine().recalls(a.id(), 0)).hasSize(count - 1);
-        assertThat(log.machine().recalls(a.id(), 1))
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE))
+                .hasSize(count - 1);
+        assertThat(log.machine().recalls(a.id(), 1, SessionRecalls.MAX_PER_KEEP_ALIVE))
                 .extracting(Recall::number)
                 .containsExactly((long) count);
     }

@@ -43,7 +43,7 @@ class ForceReleaseTest {
                 .isEqualTo(new Notice.HoldEnded(a.id(), 1, token, EndReason.FORCED));
         assertThat(log.token(next)).isGreaterThan(token);
         assertThat(log.refusal(a.release("x", token))).isEqualTo(ErrorCode.NOT_HOLDER);
-        assertThat(log.machine().recalls(a.id(), 0))
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE))
                 .containsExactly(new Recall(1, token, 10_000, true));
     }
 
@@ -54,7 +54,7 @@ class ForceReleaseTest {
         log.applyEntry(force(token, 5), Command.of(a.release("x", token)));
         assertThat(log.refusal(force(token, 5))).isEqualTo(ErrorCode.NOT_HOLDER);
         assertThat(log.machine().hasDeadlines()).isFalse();
-        assertThat(log.machine().recalls(a.id(), 0)).isEmpty();
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE)).isEmpty();
     }
 
     @Test
@@ -112,7 +112,9 @@ class ForceReleaseTest {
         assertThat(log.apply(force(log.hold("x").lastToken(), 0))).isEqualTo(new Outcome.Done());
         log.pass(60_000);
         assertThat(log.holds(cached)).isTrue();
-        assertThat(log.machine().recalls(a.id(), 0)).singleElement().matches(Recall::isForced);
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE))
+                .singleElement()
+                .matches(Recall::isForced);
     }
 
     @Test
@@ -140,7 +142,7 @@ class ForceReleaseTest {
             log.applyEntry(Command.of(a.acquire("x")), force(0, 0));
             log.pass(1_000);
         }
-        assertThat(log.machine().recalls(a.id(), 0))
+        assertThat(log.machine().recalls(a.id(), 0, SessionRecalls.MAX_PER_KEEP_ALIVE))
                 .hasSize(SessionRecalls.MAX_PER_KEEP_ALIVE)
                 .noneMatch(recall -> recall.number() == 1);
     }

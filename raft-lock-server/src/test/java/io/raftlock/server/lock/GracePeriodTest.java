@@ -20,7 +20,7 @@ class GracePeriodTest {
     private final TestLog log =
             new TestLog(
                     new LockStateMachine(
-                            new Snapshot(
+                            Snapshots.of(
                                     1,
                                     0,
                                     EPOCH_BASE,

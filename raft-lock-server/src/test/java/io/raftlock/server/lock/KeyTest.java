@@ -18,6 +18,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.server.backup.FirstState;
+import io.raftlock.server.backup.Restored;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,6 @@ class KeyTest {
 
         assertThat(log.machine().keyLimits()).isEqualTo(day.withLongest(3_601_000));
         assertThat(FirstState.graceMillis(log.snapshot())).isEqualTo(LIMIT);
-        assertThat(day.inFormat(Snapshot.LIFETIMES_FORMAT)).isEqualTo(new KeyLimits(LIMIT, false));
     }
 
     @Test
@@ -218,7 +218,7 @@ class KeyTest {
     @Test
     void aRestoreWaitsForTheLongestExpiryAndKeepsValuesWithoutTokens() {
         run(take(NO_EXPIRY, "a"));
-        Snapshot first = FirstState.of(log.snapshot(), 1L << 40, 0, Membership.UNKNOWN);
+        Snapshot first = Restored.state(log.snapshot(), 1L << 40, 0);
         assertThat(first.graceEndMillis()).isEqualTo(LIMIT);
 
         log = new TestLog(new LockStateMachine(first));

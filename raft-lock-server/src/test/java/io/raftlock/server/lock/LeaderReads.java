@@ -27,7 +27,8 @@ final class LeaderReads {
         meter.read("cachedHolds", state -> state.cachedHolds(acquire, acquire.lock().names()));
         meter.read("claimState", state -> state.claimState(session, 600));
         meter.read("oldestHold", state -> state.oldestHold(name));
-        meter.read("recalls", state -> state.recalls(session, 0));
+        meter.read(
+                "recalls", state -> state.recalls(session, 0, SessionRecalls.MAX_PER_KEEP_ALIVE));
         meter.read("one lock", state -> state.inventory().lock(name, PAGE));
         meter.read(
                 "awaited locks",

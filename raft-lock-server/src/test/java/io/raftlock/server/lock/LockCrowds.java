@@ -92,7 +92,9 @@ final class LockCrowds {
                 QUEUED,
                 log.acquire(crowd, mutex("a", 2).untimed().withCaching(false, List.of(5L))));
         LeaderReads.measure(meter, A, crowd);
-        meter.read("last page of recalls", state -> state.recalls(crowd, -1));
+        meter.read(
+                "last page of recalls",
+                state -> state.recalls(crowd, -1, SessionRecalls.MAX_PER_KEEP_ALIVE));
         // A keep-alive skips the earlier pages of its own session's recalls.
         meter.allowOnePass("last page of recalls");
         meter.apply("close", SESSION_CLOSED, log.machine().closing(crowd).orElseThrow());
@@ -229,9 +231,6 @@ final class LockCrowds {
                 1,
                 new Command.ForceRelease(A, shared, 0, "", first));
         meter.apply("release one", RELEASED, log.release(crowd, mutex("a", 7), shared));
-        meter.read(
-                "holds with a token",
-                state -> assertThat(state.inventory().holdsWithToken(A, shared, 2)).hasSize(2));
         log.advanceMillis(1_000);
         meter.applyNotifying(
                 "expire one of a shared token", DONE, 1, new Command.ExpireHold(A, shared));

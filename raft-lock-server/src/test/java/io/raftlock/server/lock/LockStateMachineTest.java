@@ -138,7 +138,7 @@ class LockStateMachineTest {
     }
 
     private static Snapshot emptyWithEpochBase(long base) {
-        return new Snapshot(0, 0, base, 1, List.of(), List.of());
+        return Snapshots.of(0, 0, base, 1, List.of(), List.of());
     }
 
     @Test

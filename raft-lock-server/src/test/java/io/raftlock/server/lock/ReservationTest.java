@@ -8,7 +8,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
-import io.raftlock.server.backup.FirstState;
+import io.raftlock.server.backup.Restored;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,7 @@ class ReservationTest {
         log.apply(atLeast(a, 500, 0));
         log.advanceMillis(100);
         log.apply(new Command.Stamp());
-        Snapshot first = FirstState.of(log.snapshot(), 1L << 40, 1, Membership.UNKNOWN);
+        Snapshot first = Restored.state(log.snapshot(), 1L << 40, 1);
         assertThat(first.locks()).hasSize(1);
         assertThat(first.locks().get(0).hold().deadlineMillis()).isEqualTo(400);
         assertThat(new LockStateMachine(first).overdueHolds(400, 9)).hasSize(1);

@@ -165,13 +165,13 @@ final class TestSession {
                         AcquireTerms.of(0, all.subList(1, all.size()), true)));
     }
 
-    Request.ResizeWithLifetime resize(String name, int permits, long lifetimeMillis) {
-        return new Request.ResizeWithLifetime(
+    Request.ResizeSemaphore resize(String name, int permits, long lifetimeMillis) {
+        return new Request.ResizeSemaphore(
                 id, ++lastNumber, answeredUpTo, new LockName(name), permits, lifetimeMillis);
     }
 
-    Request.CountDownWithLifetime countDown(String name, int count, int by, long lifetimeMillis) {
-        return new Request.CountDownWithLifetime(
+    Request.CountDown countDown(String name, int count, int by, long lifetimeMillis) {
+        return new Request.CountDown(
                 id, ++lastNumber, answeredUpTo, new LockName(name), count, by, lifetimeMillis);
     }
 

@@ -38,7 +38,8 @@ class AccessControlTest {
     private static final Login BILLING = new Login("billing", "of billing");
     private static final LockName ORDERS = new LockName("orders/42");
 
-    private final TestLeader leader = new TestLeader(Snapshot.RECALLS_FORMAT, Long.MAX_VALUE);
+    private final TestLeader leader =
+            new TestLeader(Snapshot.OLDEST_WRITTEN_FORMAT, Long.MAX_VALUE);
     private final FakeLog log = leader.log;
     private final FrontEnd frontEnd = leader.frontEnd;
 
@@ -54,7 +55,7 @@ class AccessControlTest {
     }
 
     private TestClient connect(@Nullable Login login) {
-        return leader.connect(2, login);
+        return leader.connect(login);
     }
 
     private static Request acquire(SessionId session, long number, String name) {
@@ -71,7 +72,7 @@ class AccessControlTest {
         for (Login wrong : new Login[] {new Login("ops", "guessed"), new Login("nobody", "x")}) {
             TestClient client = new TestClient(frontEnd);
             assertDenied(
-                    client.ask(new Request.Hello(1, 2, wrong)),
+                    client.ask(new Request.Hello(1, 6, wrong)),
                     "authentication failed for the user \"%s\": check the name and the secret, or renew the secret"
                             .formatted(wrong.user()));
             client.advance(Duration.ofSeconds(1));
@@ -104,24 +105,6 @@ class AccessControlTest {
     }
 
     @Test
-    void thePingOfAnOlderClientNeedsNoRightAndRevealsNothing() {
-        Request ping = new Request.Describe(new LockName("ping"));
-        TestClient ops = connect(OPS);
-        ops.send(0, 50, acquire(leader.open(ops).session(), 1, "ping"));
-        assertThat(ops.push()).isInstanceOf(Response.Granted.class);
-        assertThat(ops.ask(ping)).isInstanceOf(Response.LockHeld.class);
-
-        try (LogLines audit = new LogLines("io.raftlock.audit")) {
-            assertThat(leader.connect(5, BILLING).ask(ping)).isEqualTo(new Response.LockFree());
-            assertThat(audit.lines()).isEmpty();
-        }
-        assertDenied(
-                leader.connect(5).ask(ping),
-                "the cluster requires authentication: give the client credentials");
-        assertDenied(leader.connect(6, BILLING).ask(ping), "\"billing\" may not inspect \"ping\"");
-    }
-
-    @Test
     void aCertificateStandsForTheUserOfItsNameAndASecretGoesFirst() {
         assertThat(caller("billing", null).authenticate(access()).name()).isEqualTo("billing");
         assertThat(caller("billing", OPS).authenticate(access()).name()).isEqualTo("ops");
@@ -129,8 +112,23 @@ class AccessControlTest {
         assertThat(caller("stranger", null).authenticationFailure()).contains("add this user");
     }
 
+    @Test
+    void aCertificateIsRefusedOnceTheUserGetsASecretInFormat9() {
+        change(new UserChange.Add("anyone", ""));
+        log.apply(new Command.RaiseFormat(Snapshot.SAFE_DEFAULTS_FORMAT));
+        assertThat(caller("billing", null).authenticate(access()).name()).isEqualTo("billing");
+        change(new UserChange.Renew("billing", Login.hash("new")));
+        assertThat(caller("billing", null).authenticate(access())).isNull();
+        assertThat(caller("billing", new Login("billing", "new")).authenticate(access()).name())
+                .isEqualTo("billing");
+        assertThat(
+                        ((Response.MarkedUsers) connect(OPS).ask(new Request.ListUsers("", "")))
+                                .secretOnly())
+                .containsExactly("billing");
+    }
+
     private static Caller caller(String certificate, @Nullable Login login) {
-        return Caller.of("/127.0.0.1:9", certificate, login);
+        return Caller.of("/127.0.0.1:9", certificate, login, false);
     }
 
     private Access access() {

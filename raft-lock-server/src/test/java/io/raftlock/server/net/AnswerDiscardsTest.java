@@ -9,10 +9,8 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.server.LogLines;
-import io.raftlock.server.lock.Command;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.net.TestLeader.Client;
 import io.raftlock.server.wire.HttpNumbers;
 
@@ -24,12 +22,8 @@ import java.util.stream.IntStream;
 class AnswerDiscardsTest {
     private static final long LIMIT = 64 * 1024;
 
-    private final TestLeader leader = new TestLeader(Snapshot.NESTING_FORMAT, LIMIT);
-    private final Client worker = leader.open(4);
-
-    private void raiseFormat() {
-        leader.log.apply(new Command.RaiseFormat(Snapshot.DISCARDS_FORMAT));
-    }
+    private final TestLeader leader = new TestLeader(Formats.NEWEST, LIMIT);
+    private final Client worker = leader.open();
 
     private static long number(long id, String name) {
         return HttpNumbers.ofAcquire(id, "mutex", new LockName(name));
@@ -72,18 +66,16 @@ class AnswerDiscardsTest {
 
     @Test
     void storedResponsesKeepNobodyFromLocking() {
-        raiseFormat();
         for (int i = 0; i < 6; i++) {
-            assertThat(work(leader.open(4), 900)).isEqualTo(900);
+            assertThat(work(leader.open(), 900)).isEqualTo(900);
         }
-        assertThat(leader.open(4).acquire(1, "nightly", LockMode.MUTEX))
+        assertThat(leader.open().acquire(1, "nightly", LockMode.MUTEX))
                 .isInstanceOf(Response.Granted.class);
         assertThat(leader.log.read(LockStateMachine::footprintBytes)).isLessThan(LIMIT * 8 / 10);
     }
 
     @Test
     void whileThereIsRoomAllResponsesAreKept() {
-        raiseFormat();
         work(worker, 500);
 
         assertThat(acquire(worker, 10, "job")).isInstanceOf(Response.Granted.class);
@@ -91,7 +83,6 @@ class AnswerDiscardsTest {
 
     @Test
     void aDiscardedIdNeverRunsAgainButOneThatNeverRanDoes() {
-        raiseFormat();
         work(worker, 900);
 
         assertThat(code(acquire(worker, 10, "job"))).isEqualTo(ErrorCode.ALREADY_COMPLETED);
@@ -104,7 +95,6 @@ class AnswerDiscardsTest {
 
     @Test
     void anOldAcquireIsStillEitherCollectedOrCancelled() {
-        raiseFormat();
         acquire(worker, 1, "collected");
         settle(worker, number(1, "collected"), true);
         acquire(worker, 2, "uncollected");
@@ -123,9 +113,8 @@ class AnswerDiscardsTest {
 
     @Test
     void aStateThatIsFullOfLocksIsStillRefused() {
-        raiseFormat();
         work(worker, 500);
-        Client greedy = leader.open(4);
+        Client greedy = leader.open();
 
         assertThat(
                         IntStream.rangeClosed(1, 300)
@@ -133,18 +122,5 @@ class AnswerDiscardsTest {
                                 .filter(Response.Refused.class::isInstance)
                                 .map(TestLeader::code))
                 .containsOnly(ErrorCode.LIMIT_REACHED);
-    }
-
-    @Test
-    void underAHeldFormatTheStateFitsTheOlderReleaseAndTheWarningNamesTheCause() {
-        try (LogLines log = new LogLines(MemoryGuard.class)) {
-            // Three answers of 64 bytes for each cycle.
-            assertThat(work(worker, 900)).isBetween(330, 341);
-            assertThat(log.lines())
-                    .singleElement()
-                    .asString()
-                    .contains("waiters use 0%", "sessions 2%", "retries 98%", "finalize-upgrade");
-        }
-        assertThat(acquire(worker, 10, "job")).isInstanceOf(Response.Granted.class);
     }
 }

@@ -15,7 +15,7 @@ class AuditLogTest {
     void noTextOfAClientCanBreakOrReorderALine(int codePoint) {
         String text = "ä" + Character.toString(codePoint);
         String shown = "ä\\u{%x}".formatted(codePoint);
-        Caller caller = Caller.of("here", "", new Login(text, "secret"));
+        Caller caller = Caller.of("here", "", new Login(text, "secret"), false);
         try (LogLines log = new LogLines("io.raftlock.audit")) {
             new AuditLog().done(text, caller, text);
             new AuditLog().denied(caller, text);
@@ -28,7 +28,7 @@ class AuditLogTest {
 
     @Test
     void aCallerIsTheSameWithALineEndAfterItsSecret() {
-        assertThat(Caller.of("here", "", new Login("app", "secret\r\n")))
-                .isEqualTo(Caller.of("here", "", new Login("app", "secret")));
+        assertThat(Caller.of("here", "", new Login("app", "secret\r\n"), false))
+                .isEqualTo(Caller.of("here", "", new Login("app", "secret"), false));
     }
 }

@@ -63,10 +63,10 @@ class ClientListenerTest {
         listener.accept(channel, startNanos + Duration.ofSeconds(seconds).toNanos());
         channel.pipeline().fireChannelActive();
         ByteBuf hello = Unpooled.buffer();
-        FramePipeline.writeFrame(new RequestFrame(0, 1, new Request.Hello(1, 1)), hello);
+        FramePipeline.writeFrame(new RequestFrame(0, 1, new Request.Hello(1, 6)), hello);
         channel.writeInbound(hello);
         ByteBuf answer = channel.readOutbound();
-        if (MessageCodec.decodeResponse(answer.skipBytes(Integer.BYTES)).response()
+        if (MessageCodec.decodeResponse(answer.readSlice(answer.readInt())).response()
                 instanceof Response.Refused refused) {
             assertThat(refused.message()).contains("has reached its limits.connections of 1");
         }

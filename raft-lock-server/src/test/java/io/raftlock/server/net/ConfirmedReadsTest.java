@@ -10,7 +10,6 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.KeyLimits;
-import io.raftlock.server.lock.Snapshot;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,9 +21,9 @@ class ConfirmedReadsTest {
     private static final LockName KEY = new LockName("job");
     private static final long TTL_MILLIS = 600_000;
 
-    private final TestLeader leader = new TestLeader(Snapshot.NESTING_FORMAT, Long.MAX_VALUE);
+    private final TestLeader leader = new TestLeader();
     private final FakeLog log = leader.log;
-    private final TestLeader.Client client = leader.open(Request.Kind.FIRST_ATTEMPT.version());
+    private final TestLeader.Client client = leader.open();
     private long number;
 
     @BeforeEach

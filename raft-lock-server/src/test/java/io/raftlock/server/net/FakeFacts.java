@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 /** Facts of a leader n1, which knows a node n2. */
 final class FakeFacts implements NodeFacts {
     @Override
-    public Response welcome(int version) {
-        return new Response.Welcome(version, "n1");
+    public String nodeId() {
+        return "n1";
     }
 
     @Override

@@ -17,12 +17,15 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.KeepAliveReply;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,24 +62,35 @@ class FrontEndTest {
         assertThat(client.isOpen()).isFalse();
     }
 
-    @Test
-    void aClientOfAnotherVersionIsToldWhichOneIsSpoken() {
-        Response answer = new TestClient(frontEnd).ask(new Request.Hello(7, 8));
-        assertThat(answer)
-                .isEqualTo(
-                        new Response.Refused(
-                                ErrorCode.UNSUPPORTED_VERSION,
-                                "this node speaks protocol versions 1 to 6, the client 7 to 8"));
-        assertThat(new TestClient(frontEnd).ask(new Request.Hello(0, 0)))
-                .isInstanceOf(Response.Refused.class);
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, upgrade the client to raft-lock 0.5.0 or later",
+        "1, 5, upgrade the client to raft-lock 0.5.0 or later",
+        "7, 8, upgrade the node"
+    })
+    void aClientOfAnotherVersionIsToldWhatToUpgradeAndChangesNothing(
+            int min, int max, String advice) {
+        TestClient client = new TestClient(frontEnd);
+        Response answer = client.ask(new Request.Hello(min, max));
+        assertThat(code(answer)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(((Response.Refused) answer).message()).endsWith(advice);
+        // An old client closes the connection at a push that it does not know.
+        assertThat(client.announcements).isEmpty();
+
+        long appliedIndex = log.read(LockStateMachine::appliedIndex);
+        client.send(0, 2, open(1, 5_000));
+        assertThat(client.isOpen()).isFalse();
+        assertThat(log.<Long>read(LockStateMachine::appliedIndex)).isEqualTo(appliedIndex);
     }
 
-    @Test
-    void theNewestVersionThatBothSpeakIsAgreedOn() {
-        assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 1)))
-                .isEqualTo(new Response.Welcome(1, "n1"));
-        assertThat(new TestClient(frontEnd).ask(new Request.Hello(1, 9)))
+    @ParameterizedTest
+    @CsvSource({"1, 6", "2, 6", "6, 6", "6, 9"})
+    void aClientThatOffersThisVersionHearsOfTheClusterAndItsRoute(int min, int max) {
+        TestClient client = new TestClient(frontEnd);
+        assertThat(client.ask(new Request.Hello(min, max)))
                 .isEqualTo(new Response.Welcome(6, "n1"));
+        assertThat(client.announcements)
+                .hasExactlyElementsOfTypes(Response.ClusterIdentity.class, Response.Route.class);
     }
 
     @Test
@@ -416,14 +430,14 @@ class FrontEndTest {
         Login login = new Login("billing", "secret");
         Request authenticate = new Request.Authenticate(login);
         TestClient inTime = new TestClient(frontEnd);
-        inTime.ask(new Request.Hello(1, 5));
-        assertThat(inTime.ask(authenticate)).isEqualTo(new Response.Welcome(5, "n1"));
+        inTime.ask(new Request.Hello(1, 6));
+        assertThat(inTime.ask(authenticate)).isEqualTo(new Response.Welcome(6, "n1"));
 
         TestClient late = new TestClient(frontEnd);
-        late.ask(new Request.Hello(1, 5));
+        late.ask(new Request.Hello(1, 6));
         late.ask(new Request.DescribeExposure());
         TestClient loggedIn = new TestClient(frontEnd);
-        loggedIn.ask(new Request.Hello(1, 5, login));
+        loggedIn.ask(new Request.Hello(1, 6, login));
         for (TestClient each : List.of(inTime, late, loggedIn)) {
             assertThat(each.ask(authenticate)).isInstanceOf(Response.Refused.class);
         }

@@ -3,55 +3,79 @@ package io.raftlock.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ExtraTerm;
-import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
+import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Snapshots;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 /** The front end of a leader whose cluster still has the previous format. */
 class HeldFormatTest {
-    private final TestLeader leader = new TestLeader(Snapshot.LIFETIMES_FORMAT, Long.MAX_VALUE);
-    private final TestLeader.Client client = leader.open(ProtocolLimits.NEWEST_VERSION);
+    private final TestLeader leader =
+            new TestLeader(Snapshot.OLDEST_WRITTEN_FORMAT, Long.MAX_VALUE);
+    private final TestLeader.Client client = leader.open();
 
     private Response finalizeUpgrade() {
         return client.ask(new Request.FinalizeUpgrade(FakeAdministration.ADMIN_SECRET));
     }
 
-    private long loggedHintOf(long number) {
-        Request.Acquire acquire = client.acquiring(number, "lock/" + number, LockMode.MUTEX);
-        assertThat(client.ask(ExtraTerms.NONE.with(ExtraTerm.NESTED_IN, 9).addTo(acquire)))
-                .isInstanceOf(Response.Granted.class);
-        return leader.log
-                .read(state -> state.requests().claim(client.session(), number))
-                .orElseThrow()
-                .extras()
-                .get(ExtraTerm.NESTED_IN);
+    @Test
+    void nothingIsProposedUnderOldRules() {
+        FakeLog log =
+                new FakeLog(Snapshots.of(9, 0, 0, Snapshot.NESTING_FORMAT, List.of(), List.of()));
+        TestLeader upgraded = new TestLeader(log);
+        Request.OpenSession open = upgraded.opening();
+        log.apply(new Command.OpenSession(open.secret(), open.ttlMillis(), open.metadata()));
+        SessionId session = log.read(LockStateMachine::snapshot).sessions().get(0).id();
+        TestLeader.Client early = new TestLeader.Client(upgraded.connect(), session, open.secret());
+        assertThat(early.ask(new Request.Attach(session, open.secret())))
+                .isInstanceOf(Response.Attached.class);
+        Request acquire = early.acquiring(1, "a", LockMode.MUTEX);
+        Request.CloseSession close = new Request.CloseSession(session, open.secret());
+
+        assertThat(
+                        List.of(
+                                upgraded.opening(),
+                                acquire,
+                                close,
+                                new Request.GiveUpSession(close),
+                                new Request.EndSession(
+                                        FakeAdministration.ADMIN_SECRET, session, "")))
+                .allSatisfy(
+                        request ->
+                                assertThat(TestLeader.code(early.ask(request)))
+                                        .isEqualTo(ErrorCode.BUSY));
+        assertThat(log.<Long>read(LockStateMachine::appliedIndex)).isEqualTo(10);
+
+        log.apply(new Command.RaiseFormat(Snapshot.OLDEST_WRITTEN_FORMAT));
+        assertThat(early.ask(acquire)).isInstanceOf(Response.Granted.class);
     }
 
     @Test
-    void newFieldsAreStrippedUntilTheUpgradeIsFinal() {
+    void finalizingRaisesTheFormat() {
         leader.log.formatOfAll = Formats.NEWEST;
-        assertThat(loggedHintOf(1)).isZero();
         assertThat(finalizeUpgrade()).isEqualTo(new Response.Done());
         assertThat(finalizeUpgrade()).as("repeated").isEqualTo(new Response.Done());
-        assertThat(loggedHintOf(2)).isEqualTo(9);
+        assertThat(leader.log.read(LockStateMachine::format)).isEqualTo(Formats.NEWEST);
     }
 
     @Test
     void anUpgradeIsNotFinalizedBeforeItsLastMember() {
-        leader.log.formatOfAll = Snapshot.LIFETIMES_FORMAT;
+        leader.log.formatOfAll = Snapshot.OLDEST_WRITTEN_FORMAT;
         assertThat(((Response.Refused) finalizeUpgrade()).code())
                 .isEqualTo(ErrorCode.CHANGE_REFUSED);
-        assertThat(leader.log.read(LockStateMachine::format)).isEqualTo(Snapshot.LIFETIMES_FORMAT);
+        assertThat(leader.log.read(LockStateMachine::format))
+                .isEqualTo(Snapshot.OLDEST_WRITTEN_FORMAT);
     }
 
     @Test
@@ -71,6 +95,7 @@ class HeldFormatTest {
                         false,
                         ""));
         assertThat(((Response.Refused) finalizeUpgrade()).message()).startsWith("cannot reach n3");
-        assertThat(leader.log.read(LockStateMachine::format)).isEqualTo(Snapshot.LIFETIMES_FORMAT);
+        assertThat(leader.log.read(LockStateMachine::format))
+                .isEqualTo(Snapshot.OLDEST_WRITTEN_FORMAT);
     }
 }

@@ -1,7 +1,6 @@
 package io.raftlock.server.net;
 
 import static io.raftlock.server.net.FakeAdministration.ADMIN_SECRET;
-import static io.raftlock.server.net.TestLeader.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +13,10 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.net.TestLeader.Client;
 
@@ -32,8 +31,8 @@ class MemoryGuardTest {
     private static final Response FULL =
             new Response.Refused(ErrorCode.LIMIT_REACHED, RefusalText.MEMORY_FULL);
 
-    private final TestLeader leader = new TestLeader(Snapshot.LIFETIMES_FORMAT, LIMIT);
-    private final Client client = leader.open(3);
+    private final TestLeader leader = new TestLeader(Formats.NEWEST, LIMIT);
+    private final Client client = leader.open();
 
     private long footprint() {
         return leader.log.read(LockStateMachine::footprintBytes);
@@ -41,7 +40,7 @@ class MemoryGuardTest {
 
     /** Returns the client whose locks fill the state. */
     private Client fill() {
-        Client greedy = leader.open(3);
+        Client greedy = leader.open();
         Response last =
                 IntStream.rangeClosed(1, 1_000)
                         .mapToObj(
@@ -60,17 +59,13 @@ class MemoryGuardTest {
 
     @Test
     void newStateIsRefusedUntilThereIsRoomAgain() {
-        Client old = leader.open(1);
         Client greedy = fill();
 
         assertThat(footprint()).isBetween(LIMIT, LIMIT + 2_048);
         assertThat(client.acquire(1, "a", LockMode.MUTEX)).isEqualTo(FULL);
         assertThat(client.countDown(2, "latch")).isEqualTo(FULL);
         assertThat(client.resize(3, "pool", 5)).isEqualTo(FULL);
-        assertThat(leader.connect(3, null).ask(leader.opening())).isEqualTo(FULL);
-        assertThat(code(old.acquire(1, "a", LockMode.MUTEX))).isEqualTo(ErrorCode.QUEUE_FULL);
-        assertThat(code(leader.connect(1, null).ask(leader.opening())))
-                .isEqualTo(ErrorCode.TOO_MANY_SESSIONS);
+        assertThat(leader.connect().ask(leader.opening())).isEqualTo(FULL);
 
         close(greedy);
         assertThat(client.acquire(4, "a", LockMode.MUTEX)).isInstanceOf(Response.Granted.class);
@@ -97,7 +92,7 @@ class MemoryGuardTest {
                                         10_000,
                                         new ClientMetadata("c", "host", 0))))
                 .isEqualTo(new Response.SessionOpened(session, 10_000));
-        assertThat(leader.connect(3, null).ask(new Request.Attach(session, client.secret())))
+        assertThat(leader.connect().ask(new Request.Attach(session, client.secret())))
                 .isEqualTo(new Response.Attached(session));
         assertThat(client.ask(new Request.CancelAcquire(session, 6, 0, 99)))
                 .isEqualTo(new Response.Cancelled());
@@ -194,7 +189,7 @@ class MemoryGuardTest {
                         IntStream.range(0, 3)
                                 .mapToObj(
                                         at ->
-                                                leader.connect(3)
+                                                leader.connect()
                                                         .ask(
                                                                 new Request.OpenSession(
                                                                         new SessionSecret(2, at),

@@ -73,8 +73,7 @@ class MovesTest {
     @Test
     void aClientThatDoesNotCountItsMovesCanAlwaysAttach() {
         SessionId session = open(nodes.direct(5));
-        assertThat(leader.connect(5).ask(attach(session)))
-                .isEqualTo(new Response.Attached(session));
+        assertThat(leader.connect().ask(attach(session))).isEqualTo(new Response.Attached(session));
     }
 
     @Test

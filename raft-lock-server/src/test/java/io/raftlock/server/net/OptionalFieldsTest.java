@@ -28,14 +28,14 @@ class OptionalFieldsTest {
 
     @Test
     void aFieldBelow128IsSkipped() {
-        client.ask(new Request.Hello(1, 2));
+        client.ask(new Request.Hello(1, 6));
         send(new Request.Status(), 127, 0, 1, 9);
         assertThat(client.push()).isInstanceOf(Response.NodeStatus.class);
     }
 
     @Test
     void anUnknownFieldFrom128OnIsRefusedAndTheConnectionStays() {
-        client.ask(new Request.Hello(1, 2));
+        client.ask(new Request.Hello(1, 6));
         send(new Request.Status(), 255, 0, 1, 9);
         assertThat(client.push())
                 .isEqualTo(
@@ -47,14 +47,14 @@ class OptionalFieldsTest {
 
     @Test
     void aRefusedHelloCanBeSentAgainWithoutTheField() {
-        send(new Request.Hello(1, 2), 255, 0, 0);
+        send(new Request.Hello(1, 6), 255, 0, 0);
         assertThat(client.push()).isInstanceOf(Response.Refused.class);
-        assertThat(client.ask(new Request.Hello(1, 2))).isEqualTo(new Response.Welcome(2, "n1"));
+        assertThat(client.ask(new Request.Hello(1, 6))).isEqualTo(new Response.Welcome(6, "n1"));
     }
 
     @Test
     void bytesThatAreNoFieldCloseTheConnection() {
-        client.ask(new Request.Hello(1, 2));
+        client.ask(new Request.Hello(1, 6));
         send(new Request.Status(), 127, 0, 2, 9);
         assertThat(client.isOpen()).isFalse();
     }

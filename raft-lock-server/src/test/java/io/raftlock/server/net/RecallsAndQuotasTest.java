@@ -1,15 +1,12 @@
 package io.raftlock.server.net;
 
 import static io.raftlock.protocol.Quota.Resource.CONNECTIONS;
-import static io.raftlock.protocol.Quota.Resource.LOCKS;
 import static io.raftlock.protocol.Quota.Resource.REQUESTS;
-import static io.raftlock.protocol.Quota.Resource.SESSIONS;
 import static io.raftlock.protocol.Quota.Scope.CLIENT;
 import static io.raftlock.server.net.TestLeader.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -18,7 +15,6 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.net.TestLeader.Client;
 
@@ -27,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 
-/** What clients of both versions hear of cached locks, forced releases, quotas and lists. */
+/** What clients hear of cached locks, forced releases, quotas and lists. */
 class RecallsAndQuotasTest {
     private static final LockName X = new LockName("x");
     private static final LockRequest PLAIN = new LockRequest(X, 1, 0, "");
     private static final LockRequest CACHED = PLAIN.withCaching(true, List.of());
 
-    private final TestLeader leader = new TestLeader(Snapshot.RECALLS_FORMAT, Long.MAX_VALUE);
+    private final TestLeader leader = new TestLeader();
     private final FakeLog log = leader.log;
     private long numbers;
 
@@ -47,7 +43,7 @@ class RecallsAndQuotasTest {
 
     /** Returns the connection of a try that has no answer yet. */
     private TestClient deferredTry() {
-        Client other = leader.open(1);
+        Client other = leader.open();
         other.line().send(0, 99, attempt(other, PLAIN));
         assertThat(other.line().push()).isNull();
         return other.line();
@@ -65,7 +61,7 @@ class RecallsAndQuotasTest {
 
     @Test
     void aTryGetsACachedLockThatIsGivenBack() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         Response.Grant grant = take(holder, CACHED);
         TestClient other = deferredTry();
         assertThat(holder.line().push())
@@ -77,7 +73,7 @@ class RecallsAndQuotasTest {
 
     @Test
     void aTryIsRefusedAsSoonAsTheLockIsKnownToBeInUse() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         take(holder, CACHED);
         TestClient other = deferredTry();
         holder.ask(new Request.InUse(holder.session(), X));
@@ -86,7 +82,7 @@ class RecallsAndQuotasTest {
 
     @Test
     void aSilentClientCostsATryOneSecondAndItsKeepAlivesRepeatTheRecall() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         take(holder, CACHED);
         TestClient other = deferredTry();
         assertThat(answerAfter(other, 999)).isNull();
@@ -97,24 +93,22 @@ class RecallsAndQuotasTest {
 
     @Test
     void aRepeatedTryDoesNotRecallItsOwnGrant() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         Request attempt = attempt(holder, CACHED);
         assertThat(holder.ask(attempt)).isEqualTo(holder.ask(attempt));
         assertThat(holder.line().push()).isNull();
     }
 
     @Test
-    void onlyVersionTwoIsToldThatALockIsCached() {
-        take(leader.open(2), CACHED);
-        assertThat(((Response.LockHeld) leader.connect(2).ask(new Request.Describe(X))).isCached())
+    void aDescriptionSaysThatALockIsCached() {
+        take(leader.open(), CACHED);
+        assertThat(((Response.LockHeld) leader.connect().ask(new Request.Describe(X))).isCached())
                 .isTrue();
-        assertThat(((Response.LockHeld) leader.connect(1).ask(new Request.Describe(X))).isCached())
-                .isFalse();
     }
 
     @Test
     void keepAlivesRepeatAForcedRelease() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         Response.Grant grant = take(holder, PLAIN);
         log.apply(new Command.ForceRelease(X, 0, 300, "hung"));
         assertThat(holder.line().push())
@@ -125,47 +119,22 @@ class RecallsAndQuotasTest {
     }
 
     @Test
-    void versionOneHearsOfAForcedReleaseInItsOwnWords() {
-        Client holder = leader.open(1);
-        Response.Grant grant = take(holder, PLAIN);
-        log.apply(new Command.ForceRelease(X, 0, 300, "hung"));
-        assertThat(holder.keepAlive().recalled()).isEmpty();
-        log.pass(1_000);
-        Response ended =
-                new Response.HoldEnded(grant.number(), grant.token(), EndReason.MAX_HOLD_REACHED);
-        assertThat(holder.line().push()).isEqualTo(ended);
-        holder.keepAlive();
-        assertThat(holder.line().push()).isEqualTo(ended);
-    }
-
-    @Test
-    void versionOneHearsOfQuotasInItsOwnWords() {
-        Client old = leader.open(1);
-        limit(LOCKS, 0);
-        limit(SESSIONS, 1);
-        assertThat(code(old.ask(attempt(old, PLAIN)))).isEqualTo(ErrorCode.QUEUE_FULL);
-        assertThat(code(leader.connect(1).ask(leader.opening())))
-                .isEqualTo(ErrorCode.TOO_MANY_SESSIONS);
-    }
-
-    @Test
     void atTheQuotaOfConnectionsASessionCanStillReconnect() {
-        Client first = leader.open(2);
+        Client first = leader.open();
         limit(CONNECTIONS, 1);
-        assertThat(code(leader.connect(2).ask(leader.opening())))
-                .isEqualTo(ErrorCode.LIMIT_REACHED);
-        TestClient again = leader.connect(2);
+        assertThat(code(leader.connect().ask(leader.opening()))).isEqualTo(ErrorCode.LIMIT_REACHED);
+        TestClient again = leader.connect();
         assertThat(again.ask(new Request.Attach(first.session(), first.secret())))
                 .isInstanceOf(Response.Attached.class);
         assertThat(first.line().isOpen()).isFalse();
         again.close();
-        assertThat(leader.connect(2).ask(leader.opening()))
+        assertThat(leader.connect().ask(leader.opening()))
                 .isInstanceOf(Response.SessionOpened.class);
     }
 
     @Test
     void anAcquireCountsUntilItIsAnswered() {
-        Client client = leader.open(2);
+        Client client = leader.open();
         limit(REQUESTS, 1);
         log.delay();
         client.line().send(0, 99, attempt(client, PLAIN));
@@ -178,7 +147,7 @@ class RecallsAndQuotasTest {
     @Test
     void aPageFitsIntoAFrameAndItsCursorEndsWithTheTerm() {
         leader.host = "h".repeat(1_024);
-        Client client = leader.open(2);
+        Client client = leader.open();
         for (int at = 0; at < 40; at++) {
             take(client, new LockRequest(new LockName("n" + at), 1, 0, "m".repeat(1_024)));
         }
@@ -193,9 +162,9 @@ class RecallsAndQuotasTest {
 
     @Test
     void aNameThatIsOnlyCachedCanBecomeAnotherKindOfLock() {
-        Client holder = leader.open(2);
+        Client holder = leader.open();
         Response.Grant grant = take(holder, CACHED);
-        Client reader = leader.open(2);
+        Client reader = leader.open();
         reader.line().send(0, 99, reader.acquiring(1, "x", LockMode.READ));
         holder.ask(new Request.Release(holder.session(), ++numbers, 0, X, 1, grant.token()));
         assertThat(answerAfter(reader.line(), 0)).isInstanceOf(Response.Granted.class);

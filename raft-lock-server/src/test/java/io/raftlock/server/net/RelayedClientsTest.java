@@ -3,6 +3,8 @@ package io.raftlock.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Login;
@@ -10,12 +12,14 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.net.TestRelay.Line;
 import io.raftlock.server.relay.RelayLink;
 import io.raftlock.server.relay.TestWires;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
 class RelayedClientsTest {
     private static final Login LOGIN = new Login("app", "secret");
     private static final Request QUERY = new Request.Describe(new LockName("x"));
-    private static final Caller NOBODY = new Caller("here", "", "", "");
+    private static final Caller NOBODY = new Caller("here", "", "", "", false);
     private static final int VERSION = ProtocolLimits.NEWEST_VERSION;
 
     private final TestRelay nodes = new TestRelay(/* isEncrypted= */ false);
@@ -42,14 +46,46 @@ class RelayedClientsTest {
         return nodes.new Line(nodes.follower, "").greet(LOGIN).use(1);
     }
 
+    @Test
+    void aClientThatLeavesAnswersUnreadGetsNoMoreAnswersToQueries() {
+        Line client = nodes.direct(1);
+        client.bufferedBytes = 300 << 10;
+        assertThat(((Response.Refused) client.ask(QUERY)).code()).isEqualTo(ErrorCode.BUSY);
+
+        client.bufferedBytes = 0;
+        assertThat(client.ask(QUERY)).isInstanceOf(Response.LockFree.class);
+    }
+
+    @Test
+    void anAbortedConnectionDropsTheRequestsThatStillWaitForTheRelay() {
+        Line client = nodes.relayed(1);
+        nodes.wires.dialer.isStalled = true;
+        for (int count = 0; count < 2_000; count++) {
+            client.send(new Request.Describe(new LockName("x".repeat(500))));
+        }
+        client.send(
+                new Request.OpenSession(
+                        new SessionSecret(1, 2), 10_000, new ClientMetadata("late", "host", 1)));
+
+        client.served.abort();
+        nodes.wires.dialer.isStalled = false;
+        nodes.settle();
+
+        assertThat(nodes.leader.log.<Boolean>read(state -> state.snapshot().sessions().isEmpty()))
+                .isTrue();
+    }
+
     /** Whether the leader answers on a stream that a member opens without checks of its own. */
     private static boolean isServed(boolean isLinkEncrypted, StreamHeader header) {
         TestWires wires = new TestWires();
         wires.isEncrypted = isLinkEncrypted;
         FrontEnd leader = new TestLeader().frontEnd;
-        wires.acceptor.listener = leader.enableRelays(1).accepted(wires.acceptor);
+        wires.acceptor.listener =
+                leader.enableRelays(1, BufferBudget.OF_PROCESS).accepted(wires.acceptor);
         leader.leaderStarted(2);
-        RelayLink link = new RelayLink(wires.dialer, /* isDialer= */ true, () -> {});
+        RelayLink link =
+                new RelayLink(
+                        wires.dialer, BufferBudget.OF_PROCESS, /* isDialer= */ true, () -> {});
         wires.dialer.listener = link;
         List<String> events = new ArrayList<>();
         RelayLink.Receiver receiver =
@@ -78,8 +114,8 @@ class RelayedClientsTest {
 
     @Test
     void aLeaderTakesNothingOfATlsClientFromAPlaintextLink() {
-        Caller certified = new Caller("here", "app", "", "");
-        Caller withSecret = Caller.of("here", "", LOGIN);
+        Caller certified = new Caller("here", "app", "", "", false);
+        Caller withSecret = Caller.of("here", "", LOGIN, false);
         assertThat(isServed(false, new StreamHeader(2, 1, VERSION, false, certified))).isFalse();
         assertThat(isServed(false, new StreamHeader(2, 1, VERSION, true, withSecret))).isFalse();
         assertThat(isServed(false, new StreamHeader(2, 1, VERSION, false, withSecret))).isTrue();

@@ -17,6 +17,7 @@ import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Snapshots;
 import io.raftlock.server.session.KeepAliveReply;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class ReplicatedFactsTest {
                     new SessionSecret(0, 1), 5_000, new ClientMetadata("test", "localhost", 1));
 
     private static TestClient clientOf(FakeLog log) {
-        return new TestLeader(log).connect(1);
+        log.apply(new Command.RaiseFormat(Snapshot.OLDEST_WRITTEN_FORMAT));
+        return new TestLeader(log).connect();
     }
 
     private static MemberRecord member(int number) {
@@ -87,12 +89,12 @@ class ReplicatedFactsTest {
 
     private static FakeLog restored(long graceEndMillis) {
         return new FakeLog(
-                new Snapshot(
+                Snapshots.of(
                         1,
                         0,
                         EPOCH_BASE,
                         graceEndMillis,
-                        Snapshot.MEMBERSHIP_FORMAT,
+                        Snapshot.OLDEST_WRITTEN_FORMAT,
                         Membership.UNKNOWN,
                         List.of(),
                         List.of()));
@@ -104,7 +106,7 @@ class ReplicatedFactsTest {
         TestLeader leader = new TestLeader(log);
         leader.clock.cluster().start(1, 17_500, System.nanoTime());
         leader.clock.cluster().stop(System.nanoTime());
-        Response.Refused refused = (Response.Refused) leader.connect(1).ask(OPEN);
+        Response.Refused refused = (Response.Refused) leader.connect().ask(OPEN);
         assertThat(refused.code()).isEqualTo(ErrorCode.BUSY);
         assertThat(refused.message()).contains("restored").contains("another 13 s");
         long appliedIndex = log.read(LockStateMachine::appliedIndex);
@@ -114,13 +116,13 @@ class ReplicatedFactsTest {
     @Test
     void whoAttachesToASessionFromBeforeARestoreIsToldSo() {
         TestLeader leader = new TestLeader(restored(0));
-        TestClient client = leader.connect(1);
+        TestClient client = leader.connect();
         leader.keepAlives = KeepAliveReply::expired;
         assertThat(messageOf(client, EPOCH_BASE)).contains("restored");
         assertThat(messageOf(client, EPOCH_BASE + 1)).doesNotContain("restored");
         TestLeader neverRestored = new TestLeader();
         neverRestored.keepAlives = KeepAliveReply::expired;
-        assertThat(messageOf(neverRestored.connect(1), 1)).doesNotContain("restored");
+        assertThat(messageOf(neverRestored.connect(), 1)).doesNotContain("restored");
     }
 
     private static String messageOf(TestClient client, long session) {

@@ -10,6 +10,8 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 
 import java.time.Duration;
@@ -21,6 +23,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The client's end of a connection to the front end, in memory. */
 final class TestClient {
+    /** The node's identity and routes, which {@link #push} skips. */
+    final List<Response> announcements = new ArrayList<>();
+
     private final FrontEnd frontEnd;
     private final EmbeddedChannel channel;
     private final Queue<ResponseFrame> received = new ArrayDeque<>();
@@ -34,10 +39,13 @@ final class TestClient {
         channel = new EmbeddedChannel();
         channel.freezeTime();
         FramePipeline.addServerHandlers(channel.pipeline());
+        BufferMeter meter =
+                new BufferMeter(BufferBudget.OF_PROCESS, channel, ClientHandler.CONNECTION_LOG, 0);
         channel.pipeline()
                 .addLast(
                         new ClientHandler(
                                 new ConnectionLimit(1, ClientHandler.CONNECTION_LOG),
+                                meter,
                                 opened ->
                                         served =
                                                 frontEnd.open(
@@ -50,7 +58,7 @@ final class TestClient {
 
     static TestClient greeted(FrontEnd frontEnd) {
         TestClient client = new TestClient(frontEnd);
-        client.ask(new Request.Hello(1, 1));
+        client.ask(new Request.Hello(1, 6));
         return client;
     }
 
@@ -145,7 +153,13 @@ final class TestClient {
         channel.runPendingTasks();
         for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
             while (out.isReadable()) {
-                received.add(MessageCodec.decodeResponse(out.readSlice(out.readInt())));
+                ResponseFrame frame = MessageCodec.decodeResponse(out.readSlice(out.readInt()));
+                if (frame.response() instanceof Response.ClusterIdentity
+                        || frame.response() instanceof Response.Route) {
+                    announcements.add(frame.response());
+                } else {
+                    received.add(frame);
+                }
             }
             out.release();
         }

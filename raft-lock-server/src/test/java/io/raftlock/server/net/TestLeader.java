@@ -8,10 +8,12 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Login;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.session.KeepAliveReply;
 import io.raftlock.server.session.NodeClock;
@@ -72,7 +74,7 @@ final class TestLeader {
     }
 
     TestLeader() {
-        this(new FakeLog());
+        this(Formats.NEWEST, Long.MAX_VALUE);
     }
 
     TestLeader(FakeLog log) {
@@ -100,13 +102,13 @@ final class TestLeader {
         log.onApplied(applied -> applied.notices().forEach(frontEnd::deliver));
     }
 
-    TestClient connect(int version) {
-        return connect(version, null);
+    TestClient connect() {
+        return connect(null);
     }
 
-    TestClient connect(int version, @Nullable Login login) {
+    TestClient connect(@Nullable Login login) {
         TestClient line = new TestClient(frontEnd);
-        assertThat(line.ask(new Request.Hello(1, version, login)))
+        assertThat(line.ask(new Request.Hello(1, ProtocolLimits.NEWEST_VERSION, login)))
                 .isInstanceOf(Response.Welcome.class);
         return line;
     }
@@ -116,8 +118,8 @@ final class TestLeader {
                 new SessionSecret(1, ++secrets), 10_000, new ClientMetadata("c", host, 0));
     }
 
-    Client open(int version) {
-        return open(connect(version));
+    Client open() {
+        return open(connect());
     }
 
     Client open(TestClient line) {

@@ -8,10 +8,10 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.Leadership;
 import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.relay.TestWires;
+import io.raftlock.server.wire.BufferBudget;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,17 +23,19 @@ final class TestRelay {
     static final int MAX_STREAMS = 3;
 
     final TestWires wires = new TestWires();
-    final TestLeader leader = new TestLeader(Snapshot.RECALLS_FORMAT, Long.MAX_VALUE);
+    final TestLeader leader = new TestLeader();
     final TestLeader follower = new TestLeader();
 
     TestRelay(boolean isEncrypted) {
         wires.isEncrypted = isEncrypted;
         follower.log.setLeadership(new Leadership("FOLLOWER", 1, false, "n2"));
-        RelayHost accepting = leader.frontEnd.enableRelays(MAX_STREAMS);
+        RelayHost accepting = leader.frontEnd.enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS);
         leader.frontEnd.leaderStarted(1);
         wires.acceptor.listener = accepting.accepted(wires.acceptor);
         wires.dialer.listener =
-                follower.frontEnd.enableRelays(MAX_STREAMS).dialed("n2", wires.dialer);
+                follower.frontEnd
+                        .enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS)
+                        .dialed("n2", wires.dialer);
         settle();
     }
 
@@ -58,6 +60,7 @@ final class TestRelay {
         final List<Response> pushes = new ArrayList<>();
         final ClientConnection served;
         boolean isSpare;
+        long bufferedBytes;
 
         private final String certificateName;
         private final Map<Long, Response> answers = new HashMap<>();
@@ -71,6 +74,7 @@ final class TestRelay {
         Line greet(Login login) {
             assertThat(ask(new Request.Hello(1, ProtocolLimits.NEWEST_VERSION, login)))
                     .isInstanceOf(Response.Welcome.class);
+            pushes.removeIf(Response.ClusterIdentity.class::isInstance);
             return this;
         }
 
@@ -132,15 +136,15 @@ final class TestRelay {
         }
 
         @Override
+        public long bufferedBytes() {
+            return bufferedBytes;
+        }
+
+        @Override
         public void flush() {}
 
         @Override
         public void flushNow() {}
-
-        @Override
-        public int answersWritten() {
-            return answers.size();
-        }
 
         @Override
         public Runnable schedule(Runnable task, long delayMillis) {

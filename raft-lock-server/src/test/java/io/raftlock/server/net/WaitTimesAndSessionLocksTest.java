@@ -10,7 +10,6 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.net.TestLeader.Client;
 
 import org.junit.jupiter.api.Test;
@@ -21,9 +20,9 @@ import java.util.List;
 class WaitTimesAndSessionLocksTest {
     private static final LockName BUSY = new LockName("busy");
 
-    private final TestLeader leader = new TestLeader(Snapshot.LIFETIMES_FORMAT, Long.MAX_VALUE);
-    private final Client first = leader.open(3);
-    private final Client second = leader.open(3);
+    private final TestLeader leader = new TestLeader();
+    private final Client first = leader.open();
+    private final Client second = leader.open();
 
     private static long waitingSince(Response details) {
         return ((Response.LockDetails) details).waiters().get(0).sinceMillis();
@@ -46,7 +45,6 @@ class WaitTimesAndSessionLocksTest {
         Request inspect = new Request.InspectLock("", BUSY);
 
         assertThat(waitingSince(first.ask(inspect))).isPositive();
-        assertThat(waitingSince(leader.connect(2, null).ask(inspect))).isZero();
         assertThat(waitingSince(first.ask(new Request.DescribeLock(BUSY)))).isZero();
     }
 
@@ -87,7 +85,7 @@ class WaitTimesAndSessionLocksTest {
             leader.log.apply(new Command.ChangeUser(change));
         }
 
-        assertThat(rows(locksOfSecond(leader.connect(3, new Login("support", "of support")))))
+        assertThat(rows(locksOfSecond(leader.connect(new Login("support", "of support")))))
                 .containsExactly("stock holds");
     }
 }

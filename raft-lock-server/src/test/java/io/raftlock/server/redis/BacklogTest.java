@@ -15,7 +15,7 @@ class BacklogTest {
                             List.of("SET", "k".repeat(40), "v".repeat(40), "NX", "PX", "30000"),
                             92));
 
-    private final Backlog backlog = new Backlog();
+    private final Backlog backlog = new Backlog(64 << 20);
 
     @Test
     void aFullNodeStillAcceptsShortPipelinesAndSaysWhyItRefusesLongOnes() {

@@ -3,12 +3,12 @@ package io.raftlock.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftlock.cli.WireTap;
 import io.raftlock.harness.cluster.AdminPage;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
+import io.raftlock.server.WireTap;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,13 +26,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Raft works throughout, but the followers lose their way to the leader's client port. */
+/**
+ * Raft works throughout, but the followers lose their relay links to the leader. No node reaches
+ * another's client port.
+ */
 class CutOffFollowerTest {
     private static final int NODES = 3;
     private static final String CHANNEL = "redisson_lock__channel:{job}";
 
-    private final int[] ownPorts = new int[NODES];
-    private final int[] advertisedPorts = new int[NODES];
+    /** The call id, direction and code with which a node asks for a relay link. */
+    private static final String RELAY_REQUEST = "\0\0\0\0\0\0\0\1\0\0\21";
+
     private final WireTap[] proxies = new WireTap[NODES];
     private LocalCluster cluster;
 
@@ -41,17 +45,12 @@ class CutOffFollowerTest {
         LoopbackPorts ports = new LoopbackPorts();
         LocalCluster.Builder builder = LocalCluster.in(folder).nodes(NODES).withRedisPort();
         for (int node = 0; node < NODES; node++) {
-            ownPorts[node] = ports.next();
-            advertisedPorts[node] = ports.next();
-            openProxy(node);
-            builder.behindProxy(
-                    node, "127.0.0.1:" + ownPorts[node], "127.0.0.1:" + advertisedPorts[node]);
+            int raftPort = ports.next();
+            proxies[node] = new WireTap(raftPort, "127.0.0.2");
+            builder.raftBehindProxy(node, raftPort)
+                    .behindProxy(node, "127.0.0.1:" + ports.next(), "127.0.0.1:" + ports.next());
         }
         cluster = builder.start();
-    }
-
-    private void openProxy(int node) throws IOException {
-        proxies[node] = new WireTap(advertisedPorts[node], "127.0.0.1", ownPorts[node]);
     }
 
     @AfterEach
@@ -65,7 +64,7 @@ class CutOffFollowerTest {
     }
 
     private void cutOff(int follower, int leader) {
-        proxies[leader].close();
+        proxies[leader].block(opening -> opening.contains(RELAY_REQUEST));
         Await.until("it is unhealthy", Duration.ofSeconds(20), () -> !cluster.isServing(follower));
     }
 
@@ -98,13 +97,24 @@ class CutOffFollowerTest {
         }
         assertThat(cluster.isServing(leader)).isTrue();
 
-        openProxy(leader);
+        proxies[leader].block(opening -> false);
 
         Await.until("it is healthy again", Patience.LONG, () -> cluster.isServing(follower));
         assertThat(api(follower, "/health").orElseThrow()).contains("\"canGrant\":true");
         try (RespClient redis = RespClient.to(cluster, follower)) {
             assertThat(redis.run("PING")).isEqualTo("+PONG");
         }
+    }
+
+    @Test
+    void theRaftPortIsAllThatAFollowerNeeds() throws IOException {
+        int follower = cluster.follower(1);
+
+        try (RespClient redis = RespClient.to(cluster, follower)) {
+            assertThat(redis.run("SET job me NX PX 9000")).isEqualTo("+OK");
+        }
+        assertThat(api(follower, "/v1/lock?name=job").orElseThrow()).contains("\"token\"");
+        assertThat(cluster.isServing(follower)).isTrue();
     }
 
     @Test

@@ -211,26 +211,4 @@ class ReentrantKeysTest {
             }
         }
     }
-
-    @Test
-    void underAHeldFormatNothingIsAcquired(@TempDir Path folder) throws IOException {
-        try (LocalCluster held =
-                        LocalCluster.in(folder)
-                                .nodes(1)
-                                .withRedisPort()
-                                .settings("hold-format: 7")
-                                .start();
-                RespClient client = RespClient.to(held, held.leader())) {
-            Object reply = client.run("HEXISTS job me");
-            for (int i = 0; i < 20 && reply.toString().startsWith("-TRYAGAIN"); i++) {
-                reply = client.run("HEXISTS job me");
-            }
-
-            assertThat(client.call("EVAL", LOCK, "1", "job", "me"))
-                    .asString()
-                    .startsWith("-REFUSED")
-                    .contains("finalize-upgrade");
-            assertThat(client.run("EXISTS job")).isEqualTo(0L);
-        }
-    }
 }

@@ -36,7 +36,7 @@ class RespDecoderTest {
             sent.writeBytes(RespClient.encode(words));
             expected.add(isLarge ? List.of() : words);
         }
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new LargeCommands(1)));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder());
         byte[] bytes = sent.toByteArray();
         int at = 0;
         while (at < bytes.length) {
@@ -59,7 +59,7 @@ class RespDecoderTest {
                 "SET 'a b'\n"
             })
     void aMalformedCommandEndsTheConversation(String text) {
-        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder(new LargeCommands(1)));
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder());
         assertThatExceptionOfType(CorruptedFrameException.class)
                 .isThrownBy(
                         () ->
@@ -70,18 +70,15 @@ class RespDecoderTest {
     }
 
     @Test
-    void aStalledSenderOfALargeScriptCallMakesRoomForAnother() {
-        LargeCommands limit = new LargeCommands(1);
-        byte[] call = RespClient.encode(List.of("EVALSHA", "hash", "0", "a".repeat(60_000)));
-        EmbeddedChannel finished = new EmbeddedChannel(new RespDecoder(limit));
-        EmbeddedChannel stalled = new EmbeddedChannel(new RespDecoder(limit));
-        EmbeddedChannel other = new EmbeddedChannel(new RespDecoder(limit));
-        finished.writeInbound(Unpooled.wrappedBuffer(call));
-        stalled.writeInbound(Unpooled.wrappedBuffer(call, 0, 1_000));
-        other.writeInbound(Unpooled.wrappedBuffer(call));
+    void onlyAScriptCallMayBeLarge() {
+        EmbeddedChannel channel = new EmbeddedChannel(new RespDecoder());
+        for (String name : List.of("EVALSHA", "SET")) {
+            channel.writeInbound(
+                    Unpooled.wrappedBuffer(
+                            RespClient.encode(List.of(name, "hash", "0", "a".repeat(60_000)))));
+        }
 
-        assertThat(other.<RespDecoder.Command>readInbound().words()).hasSize(4);
-        assertThat(stalled.isOpen()).isFalse();
-        assertThat(finished.isOpen()).isTrue();
+        assertThat(channel.<RespDecoder.Command>readInbound().words()).hasSize(4);
+        assertThat(channel.<RespDecoder.Command>readInbound().words()).isEmpty();
     }
 }

@@ -3,80 +3,47 @@ package io.raftlock.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.raftlock.harness.cluster.ScriptedNode;
-import io.raftlock.harness.host.Await;
+import io.raftlock.connection.RequestWindow;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.Patience;
-import io.raftlock.server.gateway.Connector;
-import io.raftlock.server.gateway.Follower;
-import io.raftlock.server.wire.Sockets;
+import io.raftlock.server.gateway.ScriptedLeader;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** The three outcomes of a command, with a scripted leader and a virtual clock. */
 class UpstreamTest {
     private static final KeyTransaction WRITE = transaction("DEL job");
     private static final KeyTransaction READ = transaction("EXISTS job");
 
-    /** Always served, so its result shows that all earlier responses have been handled. */
-    private static final KeyTransaction PROBE = transaction("EXISTS probe");
-
+    private static final KeyTransaction RENEWAL = transaction("PEXPIRE held 9000");
     private static final KeyResult RESULT = new KeyResult(1, false, List.of());
     private static final Response DONE = new Response.Transacted(RESULT);
     private static final Response UNKNOWN = new Response.Unknown("the leader has stepped down");
     private static final Response BUSY = new Response.Refused(ErrorCode.BUSY, "too many requests");
     private static final Response EXPIRED = new Response.Refused(ErrorCode.SESSION_EXPIRED, "");
-    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private final EventLoopGroup threads = Sockets.loops(1, "upstream-test");
-    private final EventLoop loop = threads.next();
-    private final AtomicLong nowNanos = new AtomicLong(-STEP_NANOS);
     private final AtomicLong firstAttempts = new AtomicLong();
     private final AtomicLong lastSession = new AtomicLong();
-    private final List<Request.Transact> attempts = new CopyOnWriteArrayList<>();
-    private volatile List<Response> responses = List.of();
-    private long sendBeforeNanos = Long.MAX_VALUE;
-    private ScriptedNode leader;
-    private Upstream upstream;
-
-    @BeforeEach
-    void start() {
-        leader = new ScriptedNode(request -> Optional.of(respond(request)));
-        Follower node = new Follower(leader.address());
-        upstream =
-                new Upstream(
-                        new LeaderSession.Context(node, new Connector(loop, node, null), 10_000),
-                        new RedisCaller("127.0.0.1", null),
-                        nowNanos::get);
-        // The tests begin with an open session, and after the pause between two connects.
-        awaitResponses();
-        nowNanos.set(0);
-    }
-
-    @AfterEach
-    void stop() {
-        Sockets.stop(threads).awaitUninterruptibly();
-        leader.close();
-    }
+    private final List<Request.Transact> attempts = new ArrayList<>();
+    private final ScriptedLeader leader =
+            new ScriptedLeader(request -> Optional.ofNullable(respond(request)));
+    private final Upstream upstream =
+            new Upstreams(null, leader, 10_000, 1).of(new RedisCaller("127.0.0.1", null));
+    private List<Response> responses = List.of();
+    private BooleanSupplier maySend = () -> true;
 
     @Test
     void aWriteIsRepeatedUnderItsNumberUntilItsResultIsKnown() {
@@ -99,24 +66,40 @@ class UpstreamTest {
                 .cause()
                 .isInstanceOf(Refusal.class)
                 .hasMessage("TRYAGAIN too many requests");
-        assertThat(nowNanos).hasValue(TimeUnit.SECONDS.toNanos(4) + STEP_NANOS);
+        assertThat(TimeUnit.NANOSECONDS.toMillis(leader.nanoTime())).isBetween(4_000L, 4_100L);
     }
 
     @Test
     void aRetryThatIsInFlightAtTheDeadlineDoesNotMakeTheOutcomeUnknown() {
         responses = List.of(BUSY);
-        CompletableFuture<KeyResult> outcome = onLoop(() -> upstream.transact(WRITE));
-        awaitResponses();
+        CompletableFuture<KeyResult> outcome = upstream.transact(WRITE);
+        leader.advance(3_000);
+        int attemptsSoFar = attempts.size();
+        for (int millis = 0; millis < 200 && attempts.size() == attemptsSoFar; millis++) {
+            leader.advance(1);
+        }
 
-        nowNanos.set(Upstream.TIMEOUT_NANOS);
-        onLoop(() -> upstream.tick(nowNanos.get()) && upstream.tick(nowNanos.incrementAndGet()));
-        awaitResponses();
-        onLoop(() -> upstream.tick(nowNanos.get()));
+        boolean unused = upstream.tick(Upstream.TIMEOUT_NANOS + 1);
+        leader.advance(2_000);
 
-        assertThat(attempts).hasSize(2);
         assertThatThrownBy(() -> outcome.getNow(RESULT))
                 .cause()
                 .hasMessage("TRYAGAIN too many requests");
+    }
+
+    @Test
+    void aRenewalPassesTheOtherCommandsOfItsHost() {
+        responses = Collections.singletonList(null);
+        KeyTransaction large = transaction("SET " + "k".repeat(400) + " me NX PX 9000");
+        for (int count = 0; count < 2_000; count++) {
+            CompletableFuture<KeyResult> unused = upstream.transact(large);
+        }
+        leader.advance(100);
+        CompletableFuture<KeyResult> renewal = upstream.transact(RENEWAL);
+        leader.advance(2);
+
+        assertThat(renewal).isCompletedWithValue(RESULT);
+        assertThat(attempts).hasSizeBetween(500, RequestWindow.MIN_BYTES / 400);
     }
 
     @Test
@@ -145,10 +128,21 @@ class UpstreamTest {
 
     @Test
     void aWriteIsNotRepeatedOnceItsCallerHasStoppedWaiting() {
-        sendBeforeNanos = STEP_NANOS;
+        maySend = attempts::isEmpty;
         assertThatThrownBy(outcomeOf(WRITE, UNKNOWN, DONE)::join)
                 .hasCauseInstanceOf(UnknownOutcome.class);
         assertThat(attempts).hasSize(1);
+    }
+
+    @Test
+    void anIdleSessionIsAttachedAgainAfterAFailover() {
+        assertThat(outcomeOf(WRITE, DONE)).isCompleted();
+
+        leader.push(new Response.NotLeader(""));
+        leader.advance(500);
+
+        assertThat(upstream.isReady()).isTrue();
+        assertThat(lastSession).hasValue(1);
     }
 
     @Test
@@ -177,39 +171,16 @@ class UpstreamTest {
     /** Runs a transaction whose attempts get these responses, and the last one from then on. */
     private CompletableFuture<KeyResult> outcomeOf(KeyTransaction transaction, Response... inTurn) {
         responses = List.of(inTurn);
-        CompletableFuture<KeyResult> outcome =
-                onLoop(
-                        () ->
-                                upstream.transact(
-                                        transaction, () -> nowNanos.get() < sendBeforeNanos));
-        awaitResponses();
-        while (!outcome.isDone() && nowNanos.get() < 2 * Upstream.TIMEOUT_NANOS) {
-            onLoop(() -> upstream.tick(nowNanos.addAndGet(STEP_NANOS)));
-            awaitResponses();
+        CompletableFuture<KeyResult> outcome = upstream.transact(transaction, maySend);
+        for (int millis = 0; millis < 8_000 && !outcome.isDone(); millis++) {
+            leader.advance(1);
         }
         assertThat(outcome).isDone();
         return outcome;
     }
 
-    private void awaitResponses() {
-        CompletableFuture<KeyResult> probe = onLoop(() -> upstream.transact(PROBE));
-        Await.until(
-                "the probe is served",
-                Patience.LONG,
-                () -> {
-                    onLoop(() -> upstream.tick(nowNanos.get()));
-                    return probe.isDone();
-                });
-    }
-
-    private <T> T onLoop(Callable<T> task) {
-        return loop.submit(task).syncUninterruptibly().getNow();
-    }
-
     private Response respond(Request request) {
-        if (request instanceof Request.Hello) {
-            return new Response.Welcome(ProtocolLimits.NEWEST_VERSION, "n2");
-        } else if (request instanceof Request.OpenSession open) {
+        if (request instanceof Request.OpenSession open) {
             return new Response.SessionOpened(
                     new SessionId(lastSession.incrementAndGet()), open.ttlMillis());
         } else if (request instanceof Request.Attach attach) {
@@ -221,7 +192,7 @@ class UpstreamTest {
             return new Response.SessionClosed();
         } else if (!(request instanceof Request.Transact transact)) {
             return new Response.KeptAlive(0, List.of(), List.of(), List.of());
-        } else if (transact.transaction().equals(PROBE)) {
+        } else if (transact.transaction().equals(RENEWAL)) {
             return DONE;
         } else {
             attempts.add(transact);

@@ -16,7 +16,7 @@ public final class VirtualRedis {
     private final Upstreams upstreams;
 
     public VirtualRedis(GatewayPlatform platform, GatewayNode node) {
-        upstreams = new Upstreams(new LeaderSession.Context(node, platform, 10_000), 1);
+        upstreams = new Upstreams(node, platform, 10_000, 1);
     }
 
     /** Runs RAFTLOCK.ACQUIRE. Returns the token, or 0 for nil and for errors. */

@@ -2,27 +2,34 @@ package io.raftlock.server.relay;
 
 import static io.raftlock.protocol.ProtocolLimits.MAX_FRAME_BYTES;
 import static io.raftlock.server.relay.RelayLink.CHUNK_BYTES;
+import static io.raftlock.server.relay.RelayLink.FULL_WINDOW_BYTES;
 import static io.raftlock.server.relay.RelayLink.MAX_SILENT_INTERVALS;
-import static io.raftlock.server.relay.RelayLink.MAX_UNSENT_BYTES;
 import static io.raftlock.server.relay.RelayLink.PING_INTERVAL_MILLIS;
 import static io.raftlock.server.relay.RelayLink.WINDOW_BYTES;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.Response;
+import io.raftlock.protocol.ResponseFrame;
+import io.raftlock.server.wire.BufferBudget;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 class RelayLinkTest {
+    private static final int MAX_UNSENT_BYTES = 16 << 20;
+
     private final TestWires wires = new TestWires();
     private final Node follower = new Node(wires.dialer, true);
     private final Node leader = new Node(wires.acceptor, false);
@@ -38,7 +45,7 @@ class RelayLinkTest {
         boolean isClosed;
 
         Node(TestWires.End wire, boolean isDialer) {
-            link = new RelayLink(wire, isDialer, this);
+            link = new RelayLink(wire, new BufferBudget(MAX_UNSENT_BYTES), isDialer, this);
             wire.listener = link;
         }
 
@@ -166,15 +173,15 @@ class RelayLinkTest {
         user.far().stream.trust();
         exchange();
         wires.acceptor.isStalled = true;
-        stranger.near().write(200, 1_020);
-        user.near().write(200, 1_020);
+        stranger.near().write(300, 1_020);
+        user.near().write(300, 1_020);
         exchange();
         assertThat(stranger.far().frames).hasSize(CHUNK_BYTES / 1_024);
-        assertThat(user.far().frames).hasSize(WINDOW_BYTES / 1_024);
+        assertThat(user.far().frames).hasSize(FULL_WINDOW_BYTES / 1_024);
 
         wires.acceptor.isStalled = false;
         exchange();
-        assertThat(arrivals).hasSize(400);
+        assertThat(arrivals).hasSize(600);
     }
 
     @Test
@@ -206,11 +213,11 @@ class RelayLinkTest {
     }
 
     @Test
-    void tooManyUnsentBytesCloseOnlyTheStreamWithTheMost() {
+    void aSpentBudgetClosesOnlyTheStreamThatIsStuck() {
         Pair hog = connect();
         Pair holder = connect();
-        hog.far().write(MAX_UNSENT_BYTES / MAX_FRAME_BYTES, MAX_FRAME_BYTES - Integer.BYTES);
         holder.far().write(1, 10);
+        hog.far().write(MAX_UNSENT_BYTES / MAX_FRAME_BYTES + 1, MAX_FRAME_BYTES - Integer.BYTES);
         exchange();
         assertThat(arrivals).containsExactly(10);
         assertThat(hog.near().closings).isOne();
@@ -248,7 +255,7 @@ class RelayLinkTest {
     void aFrameThatCannotBeEncodedLeavesNoBytesBehind() {
         Pair pair = connect();
         pair.near().write(1, 1);
-        assertThatIllegalStateException()
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> pair.near().stream.write(RelayLinkTest::failHalfWay));
         pair.near().write(1, 2);
         exchange();
@@ -256,8 +263,9 @@ class RelayLinkTest {
     }
 
     private static void failHalfWay(ByteBuf out) {
-        out.writeInt(100);
-        throw new IllegalStateException();
+        List<Long> tooMany = Collections.nCopies(MAX_FRAME_BYTES / Long.BYTES, 1L);
+        FramePipeline.writeFrame(
+                new ResponseFrame(1, new Response.KeptAlive(0, List.of(), tooMany)), out);
     }
 
     @Test

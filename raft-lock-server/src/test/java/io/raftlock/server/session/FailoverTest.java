@@ -3,11 +3,13 @@ package io.raftlock.server.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Snapshots;
 
 import org.junit.jupiter.api.Test;
 
@@ -211,24 +213,26 @@ class FailoverTest {
     }
 
     @Test
-    void nothingOfALaterFormatIsProposedWhileAMemberCannotReadIt() {
-        VirtualLeaders mixed = new VirtualLeaders();
-        mixed.formatOfAll = 1;
-        mixed.open(TTL_MILLIS);
-        mixed.advance(TTL_MILLIS / 2);
-        mixed.nextLeader();
-        mixed.advance(TTL_MILLIS + 100);
-        assertThat(mixed.proposed).isNotEmpty().allMatch(command -> command.kind().format() == 1);
-        mixed.proposed.clear();
-        mixed.formatOfAll = 2;
-        mixed.open(TTL_MILLIS);
-        mixed.advance(TTL_MILLIS / 2);
-        assertThat(mixed.proposed).startsWith(new Command.RaiseFormat(2));
-        assertThat(mixed.proposed).anyMatch(Command.CheckpointTtl.class::isInstance);
-        mixed.nextLeader();
-        mixed.formatOfAll = 1; // A member was downgraded: the format is never lowered.
-        mixed.advance(100);
-        assertThat(mixed.machine.format()).isEqualTo(2);
+    void aLeaderRaisesAnOldFormatWhateverTheMembersHoldAndGoesOnWhenAllAgree() {
+        leaders.machine = new LockStateMachine(Snapshot.empty(Snapshot.NESTING_FORMAT));
+        leaders.formatOfAll = Snapshot.NESTING_FORMAT;
+        leaders.advance(100);
+        assertThat(leaders.proposed).containsExactly(new Command.RaiseFormat(8));
+        leaders.formatOfAll = Formats.NEWEST;
+        leaders.advance(1_000);
+        leaders.nextLeader();
+        leaders.formatOfAll = 8; // A member was downgraded: the format is never lowered.
+        leaders.advance(1_000);
+        assertThat(leaders.machine.format()).isEqualTo(Formats.NEWEST);
+    }
+
+    @Test
+    void aNewClusterWaitsOnlyBrieflyForAMemberWhoseFormatIsUnknown() {
+        leaders.formatOfAll = 0;
+        leaders.advance(1_500);
+        assertThat(leaders.proposed).isEmpty();
+        leaders.advance(1_500);
+        assertThat(leaders.proposed).containsExactly(new Command.RaiseFormat(8));
     }
 
     @Test
@@ -246,7 +250,7 @@ class FailoverTest {
     void theGracePeriodOfARestoredClusterEndsByItself() {
         leaders.machine =
                 new LockStateMachine(
-                        new Snapshot(
+                        Snapshots.of(
                                 0,
                                 0,
                                 1L << 55,

@@ -6,19 +6,22 @@ import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
+import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.LogPosition;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.SessionRecord;
-import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.lock.Snapshots;
+import io.raftlock.server.lock.User;
 import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.Verdict;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,7 +40,14 @@ class SessionTickerTest {
     private final Node node = new Node();
     private final LeaderTime time = new LeaderTime(0);
     private final SessionTicker ticker =
-            new SessionTicker(node, node, new ClusterClock(), time, Runnable::run, 0);
+            new SessionTicker(
+                    node,
+                    node,
+                    new ClusterClock(),
+                    time,
+                    Runnable::run,
+                    InternalLimits.STANDARD,
+                    0);
     private long nowNanos;
 
     @Test
@@ -197,7 +207,7 @@ class SessionTickerTest {
 
     @Test
     void checkpointsAreProposedInBoundedBatches() {
-        node.format = 2;
+        node.showsCheckpoints = true;
         List<SessionRecord> sessions = new ArrayList<>();
         for (long id = 1; id <= 1_200; id++) {
             sessions.add(session(id));
@@ -214,7 +224,7 @@ class SessionTickerTest {
 
     @Test
     void aCheckpointThatIsRefusedIsTriedAgain() {
-        node.format = 2;
+        node.showsCheckpoints = true;
         lead(1, List.of(session(7)));
         tickFor(TTL_MILLIS / 2);
         takeVerdicts().forEach(verdict -> verdict.accept(new Verdict.NotLeader()));
@@ -226,6 +236,7 @@ class SessionTickerTest {
 
     @Test
     void manyWhoComeBackAtOnceAreClearedInBoundedBatchesAndAllConfirmed() {
+        node.showsCheckpoints = true;
         List<SessionRecord> sessions = new ArrayList<>();
         for (long id = 1; id <= 1_200; id++) {
             sessions.add(checkpointed(id));
@@ -245,6 +256,7 @@ class SessionTickerTest {
 
     @Test
     void aSilentSessionThatComesBackIsToldNothingWhileTheLogIsUnsure() {
+        node.showsCheckpoints = true;
         lead(1, List.of(checkpointed(7), checkpointed(8), checkpointed(9)));
         List<String> answers = new ArrayList<>();
         ticker.keepAlive(new SessionId(7), new ReplyRecorder(answers));
@@ -265,7 +277,7 @@ class SessionTickerTest {
      */
     @Test
     void whoLeadsATermAgainConfirmsNobodyWhoseEndMayBeInFlight() {
-        node.format = 2;
+        node.showsCheckpoints = true;
         List<String> answers = new ArrayList<>();
         lead(1, List.of(session(7)));
         tickFor(TTL_MILLIS + 100);
@@ -283,7 +295,7 @@ class SessionTickerTest {
 
     @Test
     void whoLeadsATermAgainCheckpointsSilentSessionsAsBefore() {
-        node.format = 2;
+        node.showsCheckpoints = true;
         lead(1, List.of(session(7)));
         ticker.follow();
         lead(1, List.of(session(7)));
@@ -293,6 +305,7 @@ class SessionTickerTest {
 
     @Test
     void whatIsHeardOfAProposalAfterTheTermIsOverChangesNothing() {
+        node.showsCheckpoints = true;
         lead(1, List.of(checkpointed(7)));
         List<String> answers = new ArrayList<>();
         ticker.keepAlive(new SessionId(7), new ReplyRecorder(answers));
@@ -404,15 +417,19 @@ class SessionTickerTest {
                 new SessionSecret(id, id),
                 TTL_MILLIS,
                 new ClientMetadata("", "", 1),
+                User.ANYONE.id(),
                 id,
                 deadlineMillis,
                 0,
-                List.of());
+                List.of(),
+                List.of(),
+                BigInteger.ZERO);
     }
 
     /** This node leads, with those sessions in the state. */
     private void lead(long term, List<SessionRecord> sessions) {
-        node.state = new LockStateMachine(new Snapshot(9, 0, 0, node.format, sessions, List.of()));
+        node.state =
+                new LockStateMachine(Snapshots.of(9, 0, 0, Formats.NEWEST, sessions, List.of()));
         ticker.lead(term, sessions, nowNanos);
     }
 
@@ -421,8 +438,10 @@ class SessionTickerTest {
         private final List<Consumer<Verdict>> verdicts = new ArrayList<>();
         private LockStateMachine state = new LockStateMachine();
         private OptionalLong heardNanos = OptionalLong.empty();
-        private int format = 1;
         private int rounds;
+
+        /** If not, checkpoints and their resets succeed at once, and are not recorded. */
+        private boolean showsCheckpoints;
 
         /** Rounds for the test to end; if null, they end at once. */
         private @Nullable Deque<Consumer<Boolean>> openRounds;
@@ -439,11 +458,17 @@ class SessionTickerTest {
 
         @Override
         public int formatOfAll() {
-            return format;
+            return Formats.NEWEST;
         }
 
         @Override
         public void propose(long term, Command command, Consumer<Verdict> verdict) {
+            if (!showsCheckpoints
+                    && (command instanceof Command.CheckpointTtl
+                            || command instanceof Command.ResetTtl)) {
+                verdict.accept(new Verdict.Done(new Outcome.Done()));
+                return;
+            }
             proposed.add(command);
             verdicts.add(verdict);
         }

@@ -1,6 +1,7 @@
 package io.raftlock.server.session;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Request;
@@ -58,7 +59,9 @@ final class VirtualLeaders implements LeaderLog, LastHeard {
         term++;
         clock.start(term, machine.clockMillis(), nowNanos);
         time = new LeaderTime(nowNanos);
-        ticker = new SessionTicker(this, this, clock, time, Runnable::run, nowNanos);
+        ticker =
+                new SessionTicker(
+                        this, this, clock, time, Runnable::run, InternalLimits.STANDARD, nowNanos);
         ticker.lead(term, machine.snapshot().sessions(), nowNanos);
     }
 

@@ -185,9 +185,10 @@ final class Beliefs {
                         endNanos <= toldEndNanos.getOrDefault(numbered(claim), Long.MAX_VALUE),
                         "%s outlasts the end that its client was told",
                         this);
-                // Who has not heard of a forced release can rely on its token alone.
+                // Who has not heard of a forced release with a grace period can rely on its token
+                // alone.
                 require(
-                        world.history.isHeld(claim) || recalls().isEnforced(claim),
+                        world.history.isHeld(claim) || recalls().isOvertaken(claim),
                         "%s is believed, and the log has ended it",
                         this);
             } else if (isPromised()) {

@@ -37,6 +37,12 @@ final class Bytes {
         return MessageCodec.decodeResponse(bytes);
     }
 
+    static int sizeOf(RequestFrame frame) {
+        ByteBuf bytes = buffer();
+        MessageCodec.encode(frame, bytes);
+        return bytes.readableBytes();
+    }
+
     private static ByteBuf buffer() {
         return BUFFERS.get().clear();
     }

@@ -24,6 +24,9 @@ final class ClientProcess implements Loop {
     /** Whether it has chosen its cluster, or is part of it. */
     boolean knowsCluster;
 
+    /** Whether it is a gateway, whose connections to its own node meet no trouble. */
+    boolean isInsideNode;
+
     final Reach reach = new Reach();
     Traffic traffic = Traffic.IGNORED;
 

@@ -58,7 +58,6 @@ enum Feature {
     GRANT_AFTER_RESTORE,
     CLIENT_ERROR,
     FOREIGN_NODE,
-    OLD_FOREIGN_NODE,
 
     // Relays
     RELAYED_GRANT,

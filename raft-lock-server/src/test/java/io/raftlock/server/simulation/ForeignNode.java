@@ -5,7 +5,6 @@ import static io.raftlock.server.simulation.Violation.require;
 import io.raftlock.client.internal.link.Transport;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
-import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
 
@@ -14,17 +13,15 @@ import java.util.stream.Stream;
 
 /**
  * The leader of another cluster, at the address of a former member or of one that is down. It runs
- * the real front end, or speaks protocol 4 like release 0.3.0. Any request beyond an anonymous
- * handshake is a violation, because it could reveal a secret, acquire a lock or end a session.
+ * the real front end. Any request beyond an anonymous handshake is a violation, because it could
+ * reveal a secret, acquire a lock or end a session.
  */
 final class ForeignNode {
     private static final String FORMER_ADDRESS = "former:7401";
-    private static final int OLD_PROTOCOL = 4;
 
     private final World world;
     private final SimCluster cluster;
     private final String address;
-    private final boolean isOld;
     private final ClusterIdentity identity;
     private final VirtualNode<?> node;
 
@@ -32,7 +29,6 @@ final class ForeignNode {
         this.world = world;
         this.cluster = cluster;
         address = world.chance.percent(50) ? FORMER_ADDRESS : cluster.nodes.get(0).address;
-        isOld = world.chance.percent(40);
         identity =
                 new ClusterIdentity(
                         world.chance.percent(50) ? SimCluster.NAME : "staging",
@@ -63,7 +59,7 @@ final class ForeignNode {
 
     /** A new client that reaches only this node can tell it from its own only by the name. */
     private boolean isRecognizableBy(ClientProcess client) {
-        return client.knowsCluster || (!isOld && !identity.name().equals(SimCluster.NAME));
+        return client.knowsCluster || !identity.name().equals(SimCluster.NAME);
     }
 
     private final class Wire implements Transport.Connection {
@@ -87,26 +83,13 @@ final class ForeignNode {
         }
 
         private void serve(RequestFrame frame) {
-            if (frame.request() instanceof Request.Hello hello && hello.login() == null) {
-                world.count(isOld ? Feature.OLD_FOREIGN_NODE : Feature.FOREIGN_NODE);
-                served.receive(
-                        isOld
-                                ? new RequestFrame(
-                                        frame.group(),
-                                        frame.callId(),
-                                        new Request.Hello(hello.minVersion(), OLD_PROTOCOL))
-                                : frame);
-            } else {
-                require(
-                        frame.request() instanceof Request.DescribeCluster,
-                        "%s sends %s to another cluster",
-                        client,
-                        frame.request().kind());
-                respond(
-                        new ResponseFrame(
-                                frame.callId(),
-                                new Response.ClusterView(identity.id(), List.of())));
-            }
+            require(
+                    frame.request() instanceof Request.Hello hello && hello.login() == null,
+                    "%s sends %s to another cluster",
+                    client,
+                    frame.request().kind());
+            world.count(Feature.FOREIGN_NODE);
+            served.receive(frame);
         }
 
         private void respond(ResponseFrame frame) {

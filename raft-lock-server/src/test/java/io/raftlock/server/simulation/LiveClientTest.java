@@ -45,6 +45,11 @@ class LiveClientTest {
     }
 
     @Test
+    void aKeepAliveDoesNotWaitBehindItsOwnClientsBatch() {
+        runSeedsOf(ReachScenario.HEAVY_LOAD);
+    }
+
+    @Test
     void aLateAttachDoesNotTakeThePushes() {
         runSeedsOf(ReachScenario.LATE_ATTACH);
     }

@@ -55,7 +55,10 @@ final class LoadRun {
                                 12,
                                 Schedule.Workload.MUTEXES,
                                 List.of(),
-                                Set.of(Schedule.Trait.PUNCTUAL, Schedule.Trait.TINY_LIMITS)));
+                                Set.of(
+                                        Schedule.Trait.PUNCTUAL,
+                                        Schedule.Trait.TINY_LIMITS,
+                                        Schedule.Trait.RELAYS)));
         chance = world.chance;
         cluster = new SimCluster(world);
         gateways = new SimGateways(world, cluster);

@@ -249,10 +249,15 @@ final class Model {
             case ATTRIBUTED -> outcomeOf(at, ((Command.Attributed) command).command());
             case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED, DISCARD_ANSWERS ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
-            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
-                    recalls.force((Command.ForceRelease) command, clockMillis);
+            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION -> force((Command.ForceRelease) command);
             case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
         };
+    }
+
+    private Outcome force(Command.ForceRelease force) {
+        return force.graceMillis() < 0 && format < Snapshot.SAFE_DEFAULTS_FORMAT
+                ? new Outcome.Refused(ErrorCode.MALFORMED)
+                : recalls.force(force, clockMillis, id -> sessions.get(id).open.ttlMillis());
     }
 
     // -- sessions
@@ -433,10 +438,10 @@ final class Model {
         if (command instanceof Request.TakeUp takeUp) {
             return takeUp(at, takeUp);
         }
-        if (command instanceof Request.ResizeWithLifetime resize) {
+        if (command instanceof Request.ResizeSemaphore resize) {
             return resize(at, resize);
         }
-        if (command instanceof Request.CountDownWithLifetime down) {
+        if (command instanceof Request.CountDown down) {
             endExpired(at, down.name());
             counted += down.by();
             ModelLock latch = locks.get(down.name());
@@ -513,7 +518,7 @@ final class Model {
         return actual;
     }
 
-    private Outcome resize(long at, Request.ResizeWithLifetime resize) {
+    private Outcome resize(long at, Request.ResizeSemaphore resize) {
         endExpired(at, resize.name());
         ModelLock lock = locks.get(resize.name());
         if (lock.isUsedOtherThanAs(LockMode.Kind.SEMAPHORE)) {

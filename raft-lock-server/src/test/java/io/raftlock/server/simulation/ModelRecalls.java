@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** The spare tokens and the recalls of the model, also of holds that have ended. */
 final class ModelRecalls {
@@ -39,6 +40,9 @@ final class ModelRecalls {
     private final Map<Claim, Recall> recalls = new HashMap<>();
     private final Map<Claim, List<SpareTokens>> ranges = new HashMap<>();
     private final Set<Claim> askedInThisEntry = new HashSet<>();
+
+    /** The holds that were ended by force only after their holders could have heard of it. */
+    private final Set<Claim> awaited = new HashSet<>();
 
     ModelRecalls(ModelLocks locks, Consumer<Notice> notices) {
         this.locks = locks;
@@ -97,12 +101,14 @@ final class ModelRecalls {
     void wanted(LockName name) {
         for (Grant hold : locks.get(name).holds()) {
             if (isCached(hold) && !recalls.containsKey(hold.claim())) {
-                recall(hold, 0, "");
+                recall(hold, 0, false, "");
             }
         }
     }
 
-    Outcome force(Command.ForceRelease force, long clockMillis) {
+    Outcome force(
+            Command.ForceRelease force, long clockMillis, ToLongFunction<SessionId> ttlMillis) {
+        boolean waits = force.graceMillis() < 0;
         long token = force.token();
         boolean isForAny = force.session().value() == 0;
         List<Grant> meant =
@@ -114,18 +120,23 @@ final class ModelRecalls {
                                                         && token <= hold.lastToken())
                         .filter(hold -> isForAny || hold.claim().session().equals(force.session()))
                         .toList();
-        if (token != 0 && isForAny && meant.size() > 1) {
+        if ((token != 0 && isForAny && meant.size() > 1)
+                || (waits && meant.stream().anyMatch(Grant::isReservation))) {
             return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
         }
-        long graceEndMillis = clockMillis + Math.max(1, force.graceMillis());
         for (Grant hold : meant) {
+            long graceEndMillis =
+                    clockMillis
+                            + (waits
+                                    ? ttlMillis.applyAsLong(hold.claim().session())
+                                    : Math.max(1, force.graceMillis()));
             if (hold.isReservation()) {
                 revoke(hold, graceEndMillis);
                 continue;
             }
             long endMillis = graceEndMillis + STOP_MILLIS;
             if (endMillis < latestEndMillis(hold.claim())) {
-                recall(hold, graceEndMillis, force.reason());
+                recall(hold, graceEndMillis, waits, force.reason());
             }
             if (!isCached(hold)
                     && (hold.deadlineMillis() == 0 || endMillis < hold.deadlineMillis())) {
@@ -157,8 +168,9 @@ final class ModelRecalls {
                                 null)));
     }
 
-    private void recall(Grant hold, long graceEndMillis, String reason) {
-        Recall recall = new Recall(hold.claim().number(), hold.token(), graceEndMillis, false);
+    private void recall(Grant hold, long graceEndMillis, boolean isImmediate, String reason) {
+        Recall recall =
+                new Recall(hold.claim().number(), hold.token(), graceEndMillis, false, isImmediate);
         recalls.put(hold.claim(), recall);
         notices.accept(new Notice.HoldRecalled(hold.claim().session(), recall, reason));
     }
@@ -180,6 +192,9 @@ final class ModelRecalls {
         if (!isForced(hold.claim())) {
             return EndReason.MAX_HOLD_REACHED;
         }
+        if (recalls.get(hold.claim()).isImmediate()) {
+            awaited.add(hold.claim());
+        }
         recalls.compute(
                 hold.claim(),
                 (claim, open) ->
@@ -190,6 +205,11 @@ final class ModelRecalls {
     /** Whether the cluster has ended the hold for an operator. */
     boolean isEnforced(Claim claim) {
         return recalls.containsKey(claim) && recalls.get(claim).isEnforced();
+    }
+
+    /** Whether the hold has ended after a grace period, whether or not its holder knows. */
+    boolean isOvertaken(Claim claim) {
+        return isEnforced(claim) && !awaited.contains(claim);
     }
 
     /** Returns what the client of a session has to be told. */

@@ -26,6 +26,13 @@ class PlantedReachBugsTest {
                         "client/internal/link/LeaderLink",
                         "if (connection.isDead()) {",
                         "if (connection.isDead() || (connection == used && connection.isSilent())) {")),
+        THE_BYTES_IN_FLIGHT_ARE_NOT_LIMITED(
+                ReachScenario.HEAVY_LOAD,
+                "loses its lock",
+                new SourceChange(
+                        "connection/RequestWindow",
+                        "sentBytes - answeredBytes < limitBytes",
+                        "true")),
         THERE_IS_NO_SPARE(
                 ReachScenario.ONE_FAULT_PER_TTL,
                 "has no spare",
@@ -102,7 +109,9 @@ class PlantedReachBugsTest {
                 Narrowed.RELAYS,
                 "in a later term",
                 new SourceChange(
-                        "net/RelayedClients", "|| channel.header.term() != leadingTerm", "")),
+                        "net/RelayedClients",
+                        "channel.header.term() != leadingTerm",
+                        "leadingTerm == 0")),
         A_RELAY_CONFIRMS_KEEP_ALIVES(
                 Narrowed.RELAYS,
                 "keep-alive",

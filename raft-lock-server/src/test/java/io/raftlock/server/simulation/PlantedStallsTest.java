@@ -59,8 +59,8 @@ class PlantedStallsTest {
                 Load.LOST_GRANTS,
                 "a grant",
                 "redis/Upstream",
-                ".forEach(session::keepAlive)",
-                ".subList(0, 1).forEach(session::keepAlive)"),
+                ".pages(numbers)",
+                ".pages(numbers).subList(0, 1)"),
         RECALLS_COME_ONE_PAGE_AT_A_TIME(
                 Load.LOST_RECALLS,
                 "a recall",

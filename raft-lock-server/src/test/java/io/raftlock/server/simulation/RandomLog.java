@@ -100,9 +100,14 @@ final class RandomLog {
                         ? lock.withCaching(isCached, List.of())
                         : lock.untimed().withCaching(isCached, inUse);
         boolean isProxy = isCached && oneIn(2);
-        return new Command.Numbered(
-                new Request.Acquire(session, ++lastNumber, acknowledged(), !oneIn(6), lock),
-                isProxy ? ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1) : ExtraTerms.NONE);
+        return Command.of(
+                new Request.Acquire(
+                        session,
+                        ++lastNumber,
+                        acknowledged(),
+                        !oneIn(6),
+                        lock,
+                        isProxy ? ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1) : ExtraTerms.NONE));
     }
 
     private LockMode mode(LockMode.Kind kind) {
@@ -188,7 +193,7 @@ final class RandomLog {
             Claim wait = any(large);
             int permits = wait.lock().mode().permits() - 1;
             return Command.of(
-                    new Request.ResizeWithLifetime(
+                    new Request.ResizeSemaphore(
                             session, number, acknowledged(), wait.name(), permits, 0));
         }
         LockMode.Kind kind = oneIn(3) ? LockMode.Kind.SEMAPHORE : LockMode.Kind.LATCH;
@@ -201,7 +206,7 @@ final class RandomLog {
         long lifetimeMillis = isFormat6() && oneIn(3) ? millis() : 0;
         return kind == LockMode.Kind.LATCH
                 ? Command.of(
-                        new Request.CountDownWithLifetime(
+                        new Request.CountDown(
                                 session,
                                 number,
                                 acknowledged(),
@@ -210,7 +215,7 @@ final class RandomLog {
                                 chance.nextInt(3),
                                 lifetimeMillis))
                 : Command.of(
-                        new Request.ResizeWithLifetime(
+                        new Request.ResizeSemaphore(
                                 session,
                                 number,
                                 acknowledged(),

@@ -1,7 +1,5 @@
 package io.raftlock.server.simulation;
 
-import io.raftlock.protocol.ProtocolLimits;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,9 +11,6 @@ import java.util.concurrent.TimeUnit;
 final class Reach {
     /** The address of a balancer or tunnel. */
     static final String FRONT = "front:7401";
-
-    /** The newest protocol of release 0.4.0, which has no relays. */
-    static final int OLD_PROTOCOL = 5;
 
     private static final long FIRST_RETRANSMISSION_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -42,8 +37,10 @@ final class Reach {
     /** Whether a connection costs a second round trip, in which the node's process takes part. */
     boolean hasTls;
 
-    int newestProtocol = ProtocolLimits.NEWEST_VERSION;
     long roundTripMillis;
+
+    /** How fast the client can send, or 0 for no limit. */
+    long bytesPerSecond;
 
     private final Map<SimNode, Long> cutUntilNanos = new HashMap<>();
 

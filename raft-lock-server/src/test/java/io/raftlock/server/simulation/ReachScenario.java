@@ -10,6 +10,7 @@ import io.raftlock.server.simulation.ReachRun.Mishap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The situations in which a live client keeps its locks. Each is drawn from a seed. */
 enum ReachScenario {
@@ -23,6 +24,11 @@ enum ReachScenario {
     ROUND_TRIP_JUMPS,
     /** The leader answers late, whichever way a client takes. */
     SLOW_LEADER,
+    /**
+     * A client starts a batch that takes longer than its TTL to send, and loses its connections.
+     */
+    HEAVY_LOAD,
+
     /** A paused relay passes on an Attach after the client has moved on. */
     LATE_ATTACH,
     /** The same with the request that opens the session. */
@@ -35,6 +41,7 @@ enum ReachScenario {
     private static final long ROUND_TRIP_MILLIS = 1_000;
     private static final long PERIOD_MILLIS = TTL_MILLIS / 4;
     private static final int FAULTS = 4;
+    private static final int BATCH_SETS = 300;
     private static final int MAX_RELAYED_TTLS = 600;
 
     /** Longer than a client waits for an answer, and too short for the relay wire to close. */
@@ -49,6 +56,7 @@ enum ReachScenario {
                     case BALANCER_PICKS_FOLLOWERS -> ReachScenario::balancerPicksFollowers;
                     case ROUND_TRIP_JUMPS -> ReachScenario::roundTripJumps;
                     case SLOW_LEADER -> ReachScenario::slowLeader;
+                    case HEAVY_LOAD -> ReachScenario::heavyLoad;
                     case LATE_ATTACH -> run -> lateRequest(run, /* hasSession= */ true);
                     case LATE_OPEN_SESSION -> run -> lateRequest(run, /* hasSession= */ false);
                     case LAST_OPEN_SESSION -> ReachScenario::lastOpenSession;
@@ -171,6 +179,29 @@ enum ReachScenario {
                     "silence moves a client too often, at %s ms",
                     times);
         }
+    }
+
+    private static void heavyLoad(ReachRun run) {
+        LiveClient client =
+                run.client(
+                        run.chance.oneOf(List.of(Topology.values())), run.chance.between(0, 160));
+        run.start(TTL_MILLIS);
+        client.reach.bytesPerSecond = run.chance.between(200_000, 300_000);
+        int[] granted = {0};
+        for (int set = 0; set < BATCH_SETS; set++) {
+            String prefix = "x".repeat(480) + set + "/";
+            String[] names =
+                    IntStream.range(0, 32).mapToObj(lock -> prefix + lock).toArray(String[]::new);
+            var unused =
+                    client.client
+                            .lockSet(names)
+                            .acquireAsync()
+                            .thenCompose(LockGrant::releaseAsync)
+                            .thenRun(() -> granted[0]++);
+        }
+        run.pass(run.chance.between(0, TTL_MILLIS));
+        client.resetConnections();
+        run.await("the batch does not finish", () -> granted[0] == BATCH_SETS);
     }
 
     private static void coldReconnect(ReachRun run) {

@@ -41,9 +41,7 @@ record Schedule(
         /** Followers relay clients to the leader. */
         RELAYS,
         /** Most clients reach only some nodes. */
-        PARTIAL_REACH,
-        /** Some nodes and clients speak protocol 5, which has no relays. */
-        OLD_VERSIONS
+        PARTIAL_REACH
     }
 
     Schedule(long seed, int nodes, int clients, int locks, Workload workload, List<Fault> faults) {
@@ -51,7 +49,8 @@ record Schedule(
     }
 
     boolean has(Trait trait) {
-        return traits.contains(trait);
+        // Gateways reach the leader through relays.
+        return traits.contains(trait) || (trait == Trait.RELAYS && has(Trait.GATEWAYS));
     }
 
     /** Draws a schedule with traits. */
@@ -66,9 +65,6 @@ record Schedule(
             traits.add(Trait.RELAYS);
             if (chance.percent(60)) {
                 traits.add(Trait.PARTIAL_REACH);
-            }
-            if (chance.percent(30)) {
-                traits.add(Trait.OLD_VERSIONS);
             }
         }
         return new Schedule(

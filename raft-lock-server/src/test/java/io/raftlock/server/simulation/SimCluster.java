@@ -7,9 +7,9 @@ import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.backup.FirstState;
+import io.raftlock.server.backup.Restored;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Snapshot;
 
 import java.time.Instant;
@@ -114,7 +114,7 @@ final class SimCluster {
         return nodes.stream().filter(node -> node.address.equals(address)).findAny().orElseThrow();
     }
 
-    /** The last of the old versions is replaced at some time, or was before. */
+    /** The leader learns the members' formats at some time, or knew them before. */
     int formatOfAll() {
         return timeline.nowNanos() < upgradedAtNanos ? 0 : Formats.NEWEST;
     }
@@ -313,7 +313,7 @@ final class SimCluster {
                             copy.highestToken(),
                             START.plusNanos(timeline.nowNanos()),
                             OptionalLong.empty());
-            return FirstState.of(copy, epochBase, 1, Membership.UNKNOWN);
+            return Restored.state(copy, epochBase, 1);
         } catch (BackupException impossible) {
             throw new AssertionError("the clock only goes forward", impossible);
         }

@@ -1,24 +1,22 @@
 package io.raftlock.server.simulation;
 
 import io.raftlock.client.internal.link.Transport;
-import io.raftlock.connection.ClusterPin;
-import io.raftlock.connection.Connection;
-import io.raftlock.connection.FrameChannel;
 import io.raftlock.protocol.InternalLimits;
 import io.raftlock.protocol.RequestFrame;
-import io.raftlock.protocol.Response.ClusterIdentity;
+import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.server.api.VirtualApi;
 import io.raftlock.server.gateway.GatewayCaller;
 import io.raftlock.server.gateway.GatewayNode;
 import io.raftlock.server.gateway.GatewayPlatform;
-import io.raftlock.server.gateway.Link;
 import io.raftlock.server.log.Leadership;
+import io.raftlock.server.net.FrontEnd;
 import io.raftlock.server.redis.VirtualRedis;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Both gateways of one node, on the simulated network, until that node crashes. */
 final class SimGateway implements GatewayPlatform, GatewayNode {
@@ -35,8 +33,9 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
         this.node = node;
         process = new ClientProcess(world, network);
         process.knowsCluster = true;
+        process.isInsideNode = true;
         boolean isTiny = world.schedule.has(Schedule.Trait.TINY_LIMITS) && !world.isPunctual();
-        http = new VirtualApi(this, this, isTiny ? 1 : 100);
+        http = new VirtualApi(this, isTiny ? 1 : 100);
         redis = new VirtualRedis(this, this);
     }
 
@@ -53,40 +52,42 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
     }
 
     @Override
-    public boolean isStopping() {
-        return false;
-    }
-
-    @Override
     public InternalLimits limits() {
         return world.limits;
     }
 
     @Override
-    public Link toLeader(Leadership leadership, GatewayCaller caller) {
-        return leadership.leaderId().isEmpty()
-                ? null
-                : new Link(
-                        this,
-                        caller.login(),
-                        (hello, pushes) ->
-                                new Connection(
-                                        Runnable::run,
-                                        hello,
-                                        pushes,
-                                        events -> new Frames(leadership.leaderId(), events)));
-    }
+    public Connection connect(
+            GatewayCaller caller, Consumer<ResponseFrame> frames, Runnable onClosed) {
+        Transport.Connection socket =
+                network.connect(
+                        process,
+                        node.address,
+                        new Transport.Listener() {
+                            @Override
+                            public void connected() {}
 
-    @Override
-    public ClusterIdentity identity() {
-        return node.identity();
-    }
+                            @Override
+                            public void received(ResponseFrame frame) {
+                                frames.accept(frame);
+                            }
 
-    @Override
-    public ClusterPin cluster() {
-        ClusterPin pin = new ClusterPin("", warning -> {});
-        pin.set(identity());
-        return pin;
+                            @Override
+                            public void closed(String reason) {
+                                onClosed.run();
+                            }
+                        });
+        return new Connection() {
+            @Override
+            public void send(RequestFrame frame) {
+                socket.send(frame);
+            }
+
+            @Override
+            public void close() {
+                socket.close();
+            }
+        };
     }
 
     @Override
@@ -95,48 +96,12 @@ final class SimGateway implements GatewayPlatform, GatewayNode {
     }
 
     @Override
-    public String addressOfOther(String memberId) {
-        return memberId.equals(node.address) ? "" : memberId;
-    }
-
-    @Override
-    public GatewayNode.ClientPort clientPort() {
+    public FrontEnd frontEnd() {
         throw new UnsupportedOperationException("all links use the simulated network");
     }
 
-    private final class Frames extends FrameChannel implements Transport.Listener {
-        private final FrameChannel.Listener events;
-        private final Transport.Connection socket;
-
-        Frames(String address, FrameChannel.Listener events) {
-            super(null, events);
-            this.events = events;
-            socket = network.connect(process, address, this);
-        }
-
-        @Override
-        public void send(RequestFrame frame) {
-            socket.send(frame);
-        }
-
-        @Override
-        public void close() {
-            socket.close();
-        }
-
-        @Override
-        public void connected() {
-            events.connected();
-        }
-
-        @Override
-        public void received(ResponseFrame frame) {
-            events.received(frame);
-        }
-
-        @Override
-        public void closed(String reason) {
-            events.closed(reason);
-        }
+    @Override
+    public Response refusal() {
+        return null;
     }
 }

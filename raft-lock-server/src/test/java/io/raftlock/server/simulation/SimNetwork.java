@@ -58,7 +58,7 @@ final class SimNetwork {
 
     Transport.Connection connect(
             ClientProcess client, String address, Transport.Listener listener) {
-        if (foreignNode != null && foreignNode.occupies(address)) {
+        if (foreignNode != null && !client.isInsideNode && foreignNode.occupies(address)) {
             return foreignNode.accept(client, listener);
         }
         Link link = new Link(client, client.reach.nodeAt(address, cluster), listener);
@@ -149,9 +149,14 @@ final class SimNetwork {
         public void send(RequestFrame sent) {
             client.mayFail();
             client.knowsCluster |= !(sent.request() instanceof Request.Hello);
-            RequestFrame frame = Bytes.written(inCommonProtocol(sent));
+            RequestFrame frame = Bytes.written(sent);
             client.traffic.sent(this, frame.request());
             timeline.trace(this, "sends", frame);
+            if (client.reach.bytesPerSecond > 0) {
+                toNode.occupy(
+                        TimeUnit.SECONDS.toNanos(Bytes.sizeOf(frame))
+                                / client.reach.bytesPerSecond);
+            }
             toNode.send(
                     () -> {
                         if (nodeLane != null) {
@@ -159,17 +164,6 @@ final class SimNetwork {
                             nodeLane.run(() -> accepted.receive(frame));
                         }
                     });
-        }
-
-        /** An old version is the present code, held to the protocol of its time. */
-        private RequestFrame inCommonProtocol(RequestFrame frame) {
-            int newest = node.isOld ? Reach.OLD_PROTOCOL : client.reach.newestProtocol;
-            return frame.request() instanceof Request.Hello hello && hello.maxVersion() > newest
-                    ? new RequestFrame(
-                            frame.group(),
-                            frame.callId(),
-                            new Request.Hello(hello.minVersion(), newest, hello.login()))
-                    : frame;
         }
 
         private void respond(ResponseFrame sent) {
@@ -265,14 +259,22 @@ final class SimNetwork {
         /** One direction. */
         private final class Pipe {
             private long lastArrivalNanos;
+            private long busyUntilNanos;
+
+            void occupy(long nanos) {
+                busyUntilNanos = Math.max(busyUntilNanos, timeline.nowNanos()) + nanos;
+            }
 
             void send(Runnable arrival) {
                 long now = timeline.nowNanos();
                 long delayNanos =
-                        delayNanos(isBroken, Link.this::reset, Link.this::fallSilent)
-                                + client.reach.delayNanos(node, now);
+                        client.isInsideNode
+                                ? 0
+                                : delayNanos(isBroken, Link.this::reset, Link.this::fallSilent)
+                                        + client.reach.delayNanos(node, now);
                 if (!isBroken) {
-                    long leavesNanos = Math.max(now, client.cutOffUntilNanos());
+                    long leavesNanos =
+                            Math.max(Math.max(now, busyUntilNanos), client.cutOffUntilNanos());
                     lastArrivalNanos = Math.max(lastArrivalNanos, leavesNanos + delayNanos);
                     timeline.in(lastArrivalNanos - now, arrival);
                 }

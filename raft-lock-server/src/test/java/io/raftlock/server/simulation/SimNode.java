@@ -33,9 +33,6 @@ final class SimNode implements ReplicatedLog {
     final String address;
     final Lifetimes lifetimes;
 
-    /** Whether it speaks only protocol 5. */
-    final boolean isOld;
-
     private final boolean hasRelays;
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -76,8 +73,7 @@ final class SimNode implements ReplicatedLog {
         timeline = cluster.timeline;
         chance = cluster.chance;
         clock = chance.clock();
-        isOld = schedule.has(Schedule.Trait.OLD_VERSIONS) && chance.percent(35);
-        hasRelays = schedule.has(Schedule.Trait.RELAYS) && !isOld;
+        hasRelays = schedule.has(Schedule.Trait.RELAYS);
         lifetimes = new Lifetimes(timeline);
         start();
     }
@@ -307,8 +303,8 @@ final class SimNode implements ReplicatedLog {
         if (leader == null || leader == this) {
             return;
         }
-        if (!leader.address.equals(leaderAddress) || (hasRelays && leader.term > heardTerm)) {
-            heardTerm = hasRelays ? cluster.term() : 0;
+        if (!leader.address.equals(leaderAddress) || leader.term > heardTerm) {
+            heardTerm = cluster.term();
             leaderAddress = leader.address;
             service.events().leaderHeard(leaderAddress);
         }

@@ -59,9 +59,13 @@ final class SimOperator {
         }
         long graceMillis = chance.percent(50) ? 0 : chance.between(1, 2_000);
         Request.ForceRelease force =
-                new Request.ForceRelease(ADMIN, name, token, graceMillis, "stuck");
-        Request request =
-                session == null ? force : new Request.ForceReleaseOfSession(force, session);
+                new Request.ForceRelease(
+                        ADMIN,
+                        name,
+                        token,
+                        graceMillis % 2 == 1 ? Request.ForceRelease.UNTIL_HEARD : graceMillis,
+                        "stuck");
+        Request request = session == null ? force : force.ofSession(session);
         world.timeline.inMillis(
                 chance.percent(80) ? 0 : chance.between(0, 500), () -> send(request));
     }
@@ -120,7 +124,7 @@ final class SimOperator {
         if (leader != null && leader.isAvailable()) {
             VirtualNode<?>.Connection connection = leader.accept(answer -> {}, () -> {});
             Request hello =
-                    new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION);
+                    new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
             connection.receive(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 1, hello));
             connection.receive(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 2, request));
             connection.close();

@@ -36,9 +36,7 @@ final class SimRelays {
     /** Keeps dialing the other nodes until this one crashes. */
     void connect(SimNode node) {
         for (SimNode peer : cluster.nodes) {
-            if (peer != node
-                    && !peer.isOld
-                    && wires.stream().noneMatch(wire -> wire.connects(node, peer))) {
+            if (peer != node && wires.stream().noneMatch(wire -> wire.connects(node, peer))) {
                 wires.add(new Wire(node, peer));
             }
         }

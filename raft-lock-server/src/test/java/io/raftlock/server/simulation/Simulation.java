@@ -135,9 +135,6 @@ final class Simulation {
 
     private void limitReach(Reach reach) {
         Chance chance = world.chance;
-        if (schedule.has(Schedule.Trait.OLD_VERSIONS) && chance.percent(35)) {
-            reach.newestProtocol = Reach.OLD_PROTOCOL;
-        }
         if (schedule.has(Schedule.Trait.PARTIAL_REACH)) {
             reach.isRefused = chance.percent(50);
             SimNode reached = chance.oneOf(cluster.nodes);
@@ -186,10 +183,6 @@ final class Simulation {
     /** With the faults over, every call ends and nothing is left. */
     private void finish() {
         cluster.heal();
-        if (schedule.has(Schedule.Trait.OLD_VERSIONS)) {
-            // Only these need to reach the leader itself.
-            programs.forEach(program -> program.process.reach.unreachable.clear());
-        }
         programs.forEach(Program::finish);
         gatewayUsers.forEach(GatewayUser::finish);
         await("a call has not ended", () -> programs.stream().allMatch(Program::isIdle));

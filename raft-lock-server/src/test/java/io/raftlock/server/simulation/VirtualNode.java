@@ -18,6 +18,7 @@ import io.raftlock.server.net.LockService;
 import io.raftlock.server.net.NodeFacts;
 import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.session.NodeClock;
+import io.raftlock.server.wire.BufferBudget;
 
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -75,7 +76,7 @@ public final class VirtualNode<L extends ReplicatedLog> {
 
     /** Must be called before the first connection is accepted. */
     RelayHost enableRelays() {
-        return service.frontEnd().enableRelays(Integer.MAX_VALUE);
+        return service.frontEnd().enableRelays(Integer.MAX_VALUE, new BufferBudget(16 << 20));
     }
 
     public L log() {
@@ -162,7 +163,6 @@ public final class VirtualNode<L extends ReplicatedLog> {
 
         private final class Channel implements ClientChannel {
             private final Queue<ResponseFrame> unflushed = new ArrayDeque<>();
-            private int answersWritten;
 
             @Override
             public String address() {
@@ -188,14 +188,9 @@ public final class VirtualNode<L extends ReplicatedLog> {
             public void flushNow() {
                 while (!isClosed && !unflushed.isEmpty()) {
                     ResponseFrame frame = unflushed.remove();
-                    answersWritten += frame.isPush() ? 0 : 1;
+
                     responses.accept(frame);
                 }
-            }
-
-            @Override
-            public int answersWritten() {
-                return answersWritten;
             }
 
             @Override
@@ -233,8 +228,8 @@ public final class VirtualNode<L extends ReplicatedLog> {
         }
 
         @Override
-        public Response welcome(int version) {
-            return new Response.Welcome(version, address);
+        public String nodeId() {
+            return address;
         }
 
         @Override

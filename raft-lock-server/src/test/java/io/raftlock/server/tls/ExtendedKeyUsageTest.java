@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.LoopbackPorts;
-import io.raftlock.server.Preflight;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.ConfigOptions;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Tls;
+import io.raftlock.server.startup.Preflight;
 import io.raftlock.tls.Identity;
 
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ExtendedKeyUsageTest {
                         files.certificate("ca"),
                         Tls.Mode.REQUIRED);
 
-        assertThatThrownBy(() -> NodeTls.check(settings))
+        assertThatThrownBy(() -> NodeTls.check(settings, /* requiresExtendedKeyUsage= */ true))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("serverAuth", "tls.require-extended-key-usage");
     }
@@ -59,6 +59,8 @@ class ExtendedKeyUsageTest {
                 Map.of(
                         "node-id",
                         "n1",
+                        "bootstrap",
+                        "true",
                         "data-dir",
                         folder.resolve("data").toString(),
                         "members[0].id",
@@ -76,7 +78,7 @@ class ExtendedKeyUsageTest {
                         "tls.require-extended-key-usage",
                         "false");
 
-        assertThatCode(() -> Preflight.check(ConfigOptions.readNode(options)))
+        assertThatCode(() -> Preflight.check(ConfigOptions.read(options)))
                 .doesNotThrowAnyException();
     }
 

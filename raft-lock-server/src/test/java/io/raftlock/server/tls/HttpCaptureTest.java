@@ -2,8 +2,8 @@ package io.raftlock.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.cli.WireTap;
 import io.raftlock.harness.host.LoopbackPorts;
+import io.raftlock.server.WireTap;
 
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.LocalCluster;
 import io.raftlock.server.Patience;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.tls.Identity;
 
 import java.io.IOException;
@@ -75,6 +75,10 @@ public final class LocalNodes implements AutoCloseable {
         return cluster.configFile(node);
     }
 
+    LocalCluster cluster() {
+        return cluster;
+    }
+
     TrialFiles files() {
         return files;
     }
@@ -102,7 +106,7 @@ public final class LocalNodes implements AutoCloseable {
     }
 
     int port(int node, Port port) {
-        ServerConfig config = cluster.config(node);
+        NodeConfig config = cluster.config(node);
         return switch (port) {
             case RAFT -> config.raftAddress().port();
             case CLIENT -> config.clientAddress().port();

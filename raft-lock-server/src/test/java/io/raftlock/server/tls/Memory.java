@@ -1,6 +1,7 @@
 package io.raftlock.server.tls;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.raftlock.server.wire.Sockets;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -21,7 +22,7 @@ final class Memory {
                         .mapToLong(MemoryUsage::getUsed)
                         .sum();
         // The pool takes chunks of 4 MiB for each of its arenas, of which large machines have many.
-        PooledByteBufAllocator pool = PooledByteBufAllocator.DEFAULT;
+        PooledByteBufAllocator pool = Sockets.ALLOCATOR;
         return heap
                 - pool.metric().usedHeapMemory()
                 + pool.pinnedHeapMemory()

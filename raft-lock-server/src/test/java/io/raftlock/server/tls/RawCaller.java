@@ -40,7 +40,7 @@ import javax.net.ssl.SSLSocket;
 record RawCaller(Socket socket) implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     static final Request HELLO =
-            new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION);
+            new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
 
     private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.harness.host.Await;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Tls;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.Reloaded;
 

@@ -146,7 +146,11 @@ class SecureExamplesTest {
     @Test
     void aNodeOfAnotherAuthorityIsNotTrusted(@TempDir Path folder) {
         EXAMPLES.forEach(HttpExamples::assumeInstalled);
-        variables.put("RAFT_LOCK_CA", TrialFiles.in(folder).certificate("ca").toString());
+        TrialAuthority other =
+                TrialAuthority.create("other", TrialFiles.YESTERDAY, TrialFiles.TOMORROW);
+        TrialFiles otherFiles = new TrialFiles(folder, other);
+        otherFiles.write("ca", other.own());
+        variables.put("RAFT_LOCK_CA", otherFiles.certificate("ca").toString());
         // Side by side, because an example keeps trying for up to a TTL.
         List<CompletableFuture<Void>> runs = new ArrayList<>();
         for (String example : EXAMPLES) {

@@ -8,7 +8,7 @@ import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.config.ConfigException;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Tls;
 import io.raftlock.tls.Reloaded;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +56,7 @@ class TlsFilesTest {
                         files.key(key),
                         files.certificate("ca"),
                         Tls.Mode.REQUIRED);
-        assertThatThrownBy(() -> NodeTls.check(settings))
+        assertThatThrownBy(() -> NodeTls.check(settings, /* requiresExtendedKeyUsage= */ true))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("tls: ")
                 .hasMessageContaining(message);
@@ -88,7 +88,8 @@ class TlsFilesTest {
                                                 files.certificate("n1"),
                                                 files.key("n1"),
                                                 files.certificate("ca"),
-                                                Tls.Mode.REQUIRED)))
+                                                Tls.Mode.REQUIRED),
+                                        /* requiresExtendedKeyUsage= */ true))
                 .doesNotThrowAnyException();
         requireRefusedByNode("n1", "ca", "ca.key is not the key of the certificate in");
         files.write(
@@ -110,7 +111,8 @@ class TlsFilesTest {
     void wrongNewFilesAreWarnedOfOnceAndTheFormerOnesStayInUse() throws IOException {
         Path file = Files.writeString(folder.resolve("value"), "1");
         try (LogLines log = new LogLines(Reloaded.class)) {
-            Reloaded<Integer> value = new Reloaded<>(List.of(file), () -> number(file));
+            Reloaded<Integer> value =
+                    new Reloaded<>(List.of(file), () -> number(file), previous -> number(file));
 
             Files.writeString(file, "half writ");
             value.look();
@@ -123,7 +125,7 @@ class TlsFilesTest {
             Files.writeString(file, "2");
             value.look();
             assertThat(value.get()).isEqualTo(2);
-            assertThat(log.lines()).hasSize(2).last().asString().startsWith("new connections use");
+            assertThat(log.lines()).hasSize(2).last().asString().startsWith("reloaded");
         }
     }
 

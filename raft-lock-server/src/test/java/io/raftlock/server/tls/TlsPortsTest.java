@@ -19,10 +19,10 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.LogLines;
 import io.raftlock.server.Patience;
-import io.raftlock.server.Preflight;
 import io.raftlock.server.RaftLockServer;
 import io.raftlock.server.TestNodes;
 import io.raftlock.server.config.ConfigLoader;
+import io.raftlock.server.startup.Preflight;
 import io.raftlock.server.wire.Sockets;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
@@ -97,6 +97,7 @@ class TlsPortsTest {
                         folder.resolve("n1.yaml"),
                         """
                         node-id: n1
+                        bootstrap: true
                         data-dir: data
                         admin-address: 127.0.0.1:%d
                         members:

@@ -74,12 +74,18 @@ record TrialFiles(Path folder, TrialAuthority authority) {
         return file;
     }
 
-    /** Returns the JDK's TLS for a caller that trusts this authority and shows that certificate. */
+    /**
+     * Returns the JDK's TLS for a caller that trusts this authority and shows that certificate,
+     * unless it is null.
+     */
     SSLContext context(Identity shown) throws Exception {
         char[] password = {};
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        store.setKeyEntry("key", shown.key(), password, shown.chain().toArray(Certificate[]::new));
+        if (shown != null) {
+            store.setKeyEntry(
+                    "key", shown.key(), password, shown.chain().toArray(Certificate[]::new));
+        }
         store.setCertificateEntry("authority", authority.own().chain().get(0));
         KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
         keys.init(store, password);

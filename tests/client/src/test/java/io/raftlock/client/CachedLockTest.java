@@ -204,14 +204,6 @@ class CachedLockTest extends CachingClient {
     }
 
     @Test
-    void anOldNodeIsNotAskedToCache() {
-        cluster.version = 1;
-        soon(grant().releaseAsync());
-        assertThat(lastAcquire().lock().terms().hasCaching()).isFalse();
-        assertFree("without spare tokens");
-    }
-
-    @Test
     void aGrantThatNobodyWantsIsNotCached() {
         grant(client.lock("other"));
         miss().cancel(false);

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 
-import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.link.Transport;
-import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.protocol.Request;
+import io.raftlock.connection.Handshake;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 
@@ -59,11 +58,7 @@ class ClusterIdentityTest extends SimulatedClient {
     }
 
     private void assertOnlyIdentified(int node) {
-        assertThat(cluster.nodes.get(node).received)
-                .isNotEmpty()
-                .isSubsetOf(
-                        new Request.Hello(1, ProtocolLimits.NEWEST_VERSION),
-                        new Request.DescribeCluster());
+        assertThat(cluster.nodes.get(node).received).isNotEmpty().containsOnly(Handshake.HELLO);
     }
 
     private void loseTheCluster() {
@@ -84,10 +79,8 @@ class ClusterIdentityTest extends SimulatedClient {
         return true;
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4, 5})
-    void aForeignNodeGetsNoSecretAndCostsNoLock(int protocol) {
-        cluster.version = protocol;
+    @Test
+    void aForeignNodeGetsNoSecretAndCostsNoLock() {
         server.addUser("billing", "secret");
         LockGrant grant =
                 grant(
@@ -138,11 +131,15 @@ class ClusterIdentityTest extends SimulatedClient {
         assertOnlyIdentified(0);
     }
 
-    @Test
-    void aNameThatOldNodesCannotConfirmCausesOneWarning() {
-        cluster.version = 4;
-        assertThat(acquires(build(builder().cluster("production"), 1))).isTrue();
-        assertThat(log.lines()).singleElement().asString().contains("cannot verify", "production");
+    @ParameterizedTest
+    @CsvSource({"raft-lock, false", "'', true"})
+    void aMemberWithoutAnIdIsTakenForTheExpectedClusterOnlyIfItIsInMemory(
+            String name, boolean isUsed) {
+        cluster.nodes.forEach(
+                node ->
+                        node.identity =
+                                new ClusterIdentity(name, "", true, "", List.of(), List.of()));
+        assertThat(acquires(build(builder().cluster(OWN), 1))).isEqualTo(isUsed);
     }
 
     @ParameterizedTest
@@ -347,8 +344,7 @@ class ClusterIdentityTest extends SimulatedClient {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void credentialsReachAnOldLeaderThroughABalancerThatAlternatesBetweenTwoNodes(int leader) {
-        cluster.version = 4;
+    void credentialsReachTheLeaderThroughABalancerThatAlternatesBetweenTwoNodes(int leader) {
         cluster.elect(leader);
         server.addUser("billing", "secret");
         AtomicInteger turn = new AtomicInteger();
@@ -357,7 +353,7 @@ class ClusterIdentityTest extends SimulatedClient {
                         cluster.connect(
                                 address.host().equals("locks")
                                         ? cluster.nodes.get(turn.getAndIncrement() % 2).address
-                                        : new Address("nobody", 1),
+                                        : new HostPort("nobody", 1),
                                 listener);
 
         assertThat(

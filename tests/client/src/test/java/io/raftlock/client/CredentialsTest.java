@@ -103,14 +103,6 @@ class CredentialsTest extends SimulatedClient {
     }
 
     @Test
-    void aNodeThatCannotTellCausesNoWarning() {
-        cluster.version = 1;
-
-        grant(billing.lock("k"));
-        assertThat(log.lines()).isEmpty();
-    }
-
-    @Test
     void theSecretIsNotPrinted() {
         Credentials credentials = new Credentials("billing", "old");
         assertThat(credentials).hasToString("Credentials[billing]");

@@ -159,16 +159,11 @@ class ExtendTest extends SimulatedClient {
     }
 
     @Test
-    void anOldNodeRefusesAndTheHoldStaysAsItWas() throws Exception {
+    void afterARefusalTheHoldStaysAsItWas() throws Exception {
         LockGrant grant = grant();
         cluster.answers(
                 Request.ExtendHold.class,
                 new Response.Refused(ErrorCode.UNSUPPORTED_VERSION, "too old"));
-        assertIncompatible(extend(grant, SHORT));
-        cluster.answersInstead = request -> null;
-        cluster.version = 1;
-        cluster.cutConnections();
-        loop.advance(Duration.ofSeconds(1));
         assertIncompatible(extend(grant, SHORT));
         loop.advance(LONG);
         assertThat(grant.isHeld()).isTrue();

@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Level;
 
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Snapshot;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -123,6 +125,18 @@ class ForcedReleaseTest extends CachingClient {
         force();
         loop.advance(GRACE.dividedBy(2));
         assertThat(grant.lost()).isCompletedWithValue(LossReason.MAX_HOLD_REACHED);
+    }
+
+    @Test
+    void aHolderThatMustStopAtOnceConfirmsItAfterTheTimeToStop() {
+        server.apply(new Command.RaiseFormat(Snapshot.SAFE_DEFAULTS_FORMAT));
+        LockGrant grant = plainGrant();
+        server.forceRelease("k", Duration.ofMillis(Request.ForceRelease.UNTIL_HEARD), "");
+        loop.advance(ROUND_TRIP.multipliedBy(2));
+        assertForced(grant);
+        assertThat(cluster.count(Request.Release.class)).isZero();
+        loop.advance(TIME_TO_STOP.plus(ROUND_TRIP));
+        assertFree("long before the TTL ends");
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.client.internal.link.Address;
+import io.raftlock.io.HostPort;
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.protocol.ResponseFrame;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +18,22 @@ import java.util.concurrent.CompletableFuture;
 
 /** Finding the leader, and finding it again. */
 class LeaderSearchTest extends SimulatedClient {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"version 1", "versions 1 to 5"})
+    void aNodeOfAnOldReleaseIsNamedWithTheWayOut(String spoken) {
+        cluster.answers(
+                Request.Hello.class,
+                new Response.Refused(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "this node speaks protocol %s, the client 6 to 6".formatted(spoken)));
+        CompletableFuture<?> tried = lock.tryAcquireAsync(Duration.ZERO);
+        loop.advance(TTL);
+        assertThat(failureOf(tried))
+                .hasMessageContaining(
+                        "10.0.0.1:1 (runs a release older than 0.5.0: upgrade the cluster, or use");
+        assertThat(cluster.received).containsOnly(new Request.Hello(6, 6));
+    }
 
     @Test
     void aHintIsFollowedAtOnce() {
@@ -90,7 +106,7 @@ class LeaderSearchTest extends SimulatedClient {
 
     @Test
     void aNodeThatIsLearntIsUsed() {
-        Address late = new Address("10.0.0.9", 9);
+        HostPort late = new HostPort("10.0.0.9", 9);
         ScriptedCluster.Node node = cluster.new Node(late);
         cluster.nodes.add(node);
         cluster.elect(3);
@@ -143,8 +159,9 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @Test
-    void aLeaderThatStepsDownNamesItsSuccessor() {
-        openSession();
+    void aLeaderThatStepsDownNamesItsSuccessorToAClientWithoutASpare() throws Exception {
+        thread.call(() -> client.describe("k"));
+        loop.advance(TTL);
         cluster.elect(2);
         CompletableFuture<LockGrant> future = lock.acquireAsync();
         assertThat(timeUntilDone(future, TTL)).isLessThan(Duration.ofMillis(20));
@@ -224,17 +241,10 @@ class LeaderSearchTest extends SimulatedClient {
     }
 
     @Test
-    void aClientWithASpareThatReportsRoutesDoesNotRushToADeadLeader() {
+    void aClientWithASpareDoesNotRushToADeadLeader() {
         grant();
         loop.advance(TTL);
-        String leader = cluster.nodes.get(0).address.toString();
-        cluster.answers(Request.StandBy.class, new Response.Route(1, leader, false, false));
-        for (ScriptedCluster.Node node : cluster.nodes) {
-            Response route = new Response.Route(1, leader, node == cluster.nodes.get(0), false);
-            node.connections.forEach(
-                    wire -> wire.deliver(new ResponseFrame(ResponseFrame.PUSH, route)));
-        }
-        loop.advance(TTL);
+        cluster.nodes.forEach(node -> node.hint = cluster.nodes.get(0).address.toString());
         cluster.connects.clear();
 
         cluster.kill(0);

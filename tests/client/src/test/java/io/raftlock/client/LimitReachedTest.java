@@ -88,10 +88,9 @@ class LimitReachedTest extends SimulatedClient {
     void aRefusedClientThatTriesAgainKeepsItsConnection() {
         refuse(Request.OpenSession.class);
         assertAcquireRefusedWithin(Duration.ofMillis(600));
-        cluster.connects.clear();
+        ScriptedCluster.Wire toLeader = cluster.nodes.get(0).connections.get(0);
         assertAcquireRefusedWithin(Duration.ofMillis(600));
-        assertThat(cluster.connections()).isOne();
-        assertThat(cluster.connects).isEmpty();
+        assertThat(cluster.nodes.get(0).connections).containsExactly(toLeader);
         cluster.answersInstead = request -> null;
         LockGrant held = grant();
 

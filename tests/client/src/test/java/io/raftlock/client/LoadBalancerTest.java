@@ -3,8 +3,8 @@ package io.raftlock.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.internal.base.Loop;
-import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.RequestFrame;
 
 import org.junit.jupiter.api.Test;
@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /** Clients that know only the address of a load balancer. */
 class LoadBalancerTest extends SimulatedClient {
-    private static final Address BALANCER = new Address("balancer", 7401);
-    private static final Address NOBODY = new Address("nobody", 7401);
+    private static final HostPort BALANCER = new HostPort("balancer", 7401);
+    private static final HostPort NOBODY = new HostPort("nobody", 7401);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final int CLIENTS = 100;
 
@@ -51,7 +51,7 @@ class LoadBalancerTest extends SimulatedClient {
     /** Those through the balancer. */
     private int connects;
 
-    private Transport.Connection connect(Address address, Transport.Listener listener) {
+    private Transport.Connection connect(HostPort address, Transport.Listener listener) {
         if (address.equals(BALANCER)) {
             connects++;
             if (isBalancerDown) {
@@ -72,7 +72,7 @@ class LoadBalancerTest extends SimulatedClient {
         private final Loop.Timer timer;
         private Transport.Connection open;
 
-        SlowConnection(Address address, Transport.Listener listener) {
+        SlowConnection(HostPort address, Transport.Listener listener) {
             timer =
                     loop.schedule(
                             () -> open = cluster.connect(address, listener),
@@ -249,7 +249,7 @@ class LoadBalancerTest extends SimulatedClient {
         assertThat(failureOf(tried))
                 .isInstanceOf(ClusterUnavailableException.class)
                 .hasMessageContaining("does not relay to the leader at 10.0.0.1:1")
-                .hasMessageContaining("0.5.0 or later");
+                .hasMessageContaining("check that it reaches the leader");
         assertThat(connects).isLessThan(70);
     }
 

@@ -15,8 +15,6 @@ import io.raftlock.protocol.Response;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +60,9 @@ class LocalHandOffTest extends CachingClient {
     }
 
     private long proxies() {
-        return cluster.count(Request.AcquireWithExtras.class);
+        return cluster.received(Request.Acquire.class).stream()
+                .filter(acquire -> !acquire.extras().isEmpty())
+                .count();
     }
 
     @Test
@@ -306,7 +306,7 @@ class LocalHandOffTest extends CachingClient {
         close(closed);
         assertThat(queue).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(server.waiters("k")).isZero();
-        assertThat(cluster.count(Request.Acquire.class)).isZero();
+        assertThat(cluster.count(Request.Acquire.class)).isEqualTo(proxies());
     }
 
     @Test
@@ -327,31 +327,12 @@ class LocalHandOffTest extends CachingClient {
     @Test
     void eachCallerGetsTheRefusalOfTheCluster() {
         Response denied = ScriptedCluster.refused(ErrorCode.DENIED);
-        cluster.answersInstead =
-                request ->
-                        request instanceof Request.AcquireWithExtras
-                                        || request instanceof Request.Acquire
-                                ? denied
-                                : null;
+        cluster.answersInstead = request -> request instanceof Request.Acquire ? denied : null;
         assertThat(queue(3))
                 .allSatisfy(
                         call ->
                                 assertThat(failureOf(call))
                                         .satisfies(refusedWith(RefusalCode.DENIED)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void callersQueueInAClusterThatIsTooOld(int version) {
-        cluster.version = version;
-        cluster.answers(
-                Request.AcquireWithExtras.class,
-                ScriptedCluster.refused(ErrorCode.UNSUPPORTED_VERSION));
-        var queue = queue(3);
-        queue.addAll(queue(2));
-        assertThat(server.waiters("k")).isEqualTo(4);
-        assertThat(proxies()).isLessThanOrEqualTo(1);
-        queue.forEach(call -> soon(soon(call).releaseAsync()));
     }
 
     @Test

@@ -50,18 +50,6 @@ class LongWaitTest extends SimulatedClient {
     }
 
     @Test
-    void nodesOfTheFirstVersionNameTheHolderToo() {
-        cluster.version = 1;
-        server.strangerLocks("k");
-        lock.acquireAsync();
-        loop.advance(THRESHOLD.plus(PERIOD_IN_QUEUE));
-        assertThat(log.lines())
-                .singleElement()
-                .asString()
-                .contains("\"k\"", "held by \"stranger\" on host, pid 1");
-    }
-
-    @Test
     void theProgramSetsWhatIsLong() {
         RaftLockClient hasty = build(builder().longWaitThreshold(Duration.ofSeconds(5)), 3);
         server.strangerLocks("k");

@@ -25,12 +25,6 @@ class PingTest extends ThreadedClient {
     }
 
     @Test
-    void nodesOfTheFirstVersionAnswerToo() throws Exception {
-        onLoop(() -> cluster.version = 1);
-        assertThat(client.ping(LONG)).isPositive();
-    }
-
-    @Test
     void aClusterWithoutALeaderIsUnavailableUntilOneIsElected() throws Exception {
         onLoop(() -> cluster.elect(-1));
         assertThatThrownBy(() -> client.ping(SHORT))

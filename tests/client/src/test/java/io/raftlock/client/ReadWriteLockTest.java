@@ -174,17 +174,6 @@ class ReadWriteLockTest extends SimulatedClient {
     }
 
     @Test
-    void anOldNodeRefuses() {
-        cluster.version = 1;
-        CompletableFuture<LockGrant> future = read.acquireAsync();
-        loop.advance(Duration.ofSeconds(1));
-        assertThat(failureOf(future))
-                .satisfies(refusedWith(RefusalCode.INCOMPATIBLE))
-                .hasMessageContaining("upgrade all nodes");
-        assertThat(grant().isHeld()).as("a mutex").isTrue();
-    }
-
-    @Test
     void theLocksHaveTheName() {
         assertThat(both.name()).isEqualTo("k");
         assertThat(both).hasToString("DistributedReadWriteLock[k]");

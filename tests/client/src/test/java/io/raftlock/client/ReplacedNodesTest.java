@@ -2,7 +2,7 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.client.internal.link.Address;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 
@@ -88,16 +88,6 @@ class ReplacedNodesTest extends SimulatedClient {
         assertThat(cluster.count(Request.OpenSession.class)).isZero();
     }
 
-    @Test
-    void nodesOfVersion1AreAskedForNothingNew() {
-        cluster.version = 1;
-        server.setMembers(address(3));
-        LockGrant grant = grant();
-        loop.advance(TTL.multipliedBy(2));
-        assertThat(grant.isHeld()).isTrue();
-        assertThat(cluster.count(Request.KeepAlive.class)).isPositive();
-    }
-
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void membersThatThisClientCannotReachDoNotHoldUpTheSearch(long seed) {
@@ -147,7 +137,7 @@ class ReplacedNodesTest extends SimulatedClient {
         assertThat(cluster.connects).isSubsetOf(nodeAddresses());
     }
 
-    private List<Address> nodeAddresses() {
+    private List<HostPort> nodeAddresses() {
         return cluster.nodes.stream().map(node -> node.address).toList();
     }
 }

@@ -1,10 +1,9 @@
 package io.raftlock.client;
 
 import io.raftlock.client.internal.base.Loop;
-import io.raftlock.client.internal.link.Address;
 import io.raftlock.client.internal.link.Transport;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
@@ -49,13 +48,10 @@ final class ScriptedCluster implements Transport, Scheduler {
     final List<String> violations = new ArrayList<>();
 
     final List<Request> received = new ArrayList<>();
-    final List<Address> connects = new ArrayList<>();
+    final List<HostPort> connects = new ArrayList<>();
 
     /** When the last of {@link #received} arrived. */
     long lastArrivalNanos;
-
-    /** The newest version of the protocol that the nodes speak. */
-    int version = ProtocolLimits.NEWEST_VERSION;
 
     /** The most that come with a grant. The server gives few if the log entry is nearly full. */
     int spareTokens = Integer.MAX_VALUE;
@@ -97,8 +93,11 @@ final class ScriptedCluster implements Transport, Scheduler {
     /** Null while nobody leads. */
     private Node leader;
 
+    /** The term of the last election. */
+    private long term = 1;
+
     final class Node {
-        final Address address;
+        final HostPort address;
         ClusterIdentity identity = ClusterIdentity.UNKNOWN;
         final List<Request> received = new ArrayList<>();
         boolean up = true;
@@ -119,23 +118,35 @@ final class ScriptedCluster implements Transport, Scheduler {
         /** Whether the server's pushes go out on its connections. */
         private boolean hasServer;
 
+        /** The last term in which it has led. */
+        private long ledTerm;
+
         final List<Wire> connections = new ArrayList<>();
 
-        Node(Address address) {
+        Node(HostPort address) {
             this.address = address;
         }
 
         /** Says to all who are connected who leads. */
         void nameLeader() {
-            if (leader != null) {
-                ResponseFrame push = new ResponseFrame(ResponseFrame.PUSH, notLeader());
-                connections.forEach(connection -> connection.deliver(push));
-            }
+            ResponseFrame push = new ResponseFrame(ResponseFrame.PUSH, route());
+            connections.stream().filter(wire -> wire.isGreeted).forEach(wire -> wire.deliver(push));
+        }
+
+        /** A follower does not relay, so that a test decides which connection a request takes. */
+        private Response.Route route() {
+            return this == leader || deposed
+                    ? new Response.Route(ledTerm, address.toString(), true, false)
+                    : new Response.Route(term, namedLeader(), false, false);
+        }
+
+        private String namedLeader() {
+            String known = leader == null ? "" : leader.address.toString();
+            return hint == null ? known : hint;
         }
 
         private Response notLeader() {
-            String known = leader == null ? "" : leader.address.toString();
-            return new Response.NotLeader(hint == null ? known : hint);
+            return new Response.NotLeader(namedLeader());
         }
 
         private Response answerWithoutMajority(Request request) {
@@ -156,9 +167,10 @@ final class ScriptedCluster implements Transport, Scheduler {
         this.latencyNanos = latencyNanos;
         server = new VirtualServer(this);
         for (int port = 1; port <= 3; port++) {
-            nodes.add(new Node(new Address("10.0.0." + port, port)));
+            nodes.add(new Node(new HostPort("10.0.0." + port, port)));
         }
         leader = nodes.get(0);
+        leader.ledTerm = term;
         leader.hasServer = true;
     }
 
@@ -187,7 +199,7 @@ final class ScriptedCluster implements Transport, Scheduler {
 
     /** Starts one more node, which does not lead. Returns its number. */
     int add(String address) {
-        nodes.add(new Node(Address.parseAll(address).get(0)));
+        nodes.add(new Node(HostPort.parse(address)));
         return nodes.size() - 1;
     }
 
@@ -207,15 +219,21 @@ final class ScriptedCluster implements Transport, Scheduler {
         Node next = node < 0 ? null : nodes.get(node);
         // A leader that steps down may know its successor, unless that is itself.
         leader = next == former ? null : next;
+        term += next == null ? 0 : 1;
         if (former != null) {
             former.hasServer = !former.deposed;
             server.node().log().follow();
             former.hasServer = false;
+            if (!former.deposed) {
+                former.nameLeader();
+            }
         }
         leader = next;
         if (leader != null) {
             leader.hasServer = true;
+            leader.ledTerm = term;
             server.node().log().lead();
+            leader.nameLeader();
         }
     }
 
@@ -322,7 +340,7 @@ final class ScriptedCluster implements Transport, Scheduler {
     }
 
     @Override
-    public Connection connect(Address address, Listener listener) {
+    public Connection connect(HostPort address, Listener listener) {
         connects.add(address);
         Wire connection = new Wire(listener);
         long delayNanos =
@@ -338,8 +356,8 @@ final class ScriptedCluster implements Transport, Scheduler {
         private Listener listener;
         private Node node;
         private boolean closed;
+        private boolean isGreeted;
         private long lastCallId;
-        private int agreedVersion = ProtocolLimits.VERSION;
         private VirtualNode<MemoryLog>.Connection served;
         private SessionId session;
 
@@ -352,7 +370,7 @@ final class ScriptedCluster implements Transport, Scheduler {
             this.listener = listener;
         }
 
-        private void open(Address address) {
+        private void open(HostPort address) {
             if (closed
                     || nodes.stream().anyMatch(n -> n.unreachable && n.address.equals(address))) {
                 return;
@@ -379,12 +397,6 @@ final class ScriptedCluster implements Transport, Scheduler {
             }
             if (lastCallId == 0 && !(frame.request() instanceof Request.Hello)) {
                 violations.add("no greeting before " + frame);
-            }
-            if (frame.request().requiredVersion() > agreedVersion) {
-                violations.add("request that the node does not know: " + frame);
-            }
-            if (agreedVersion == 1 && frame.knownMembers() != RequestFrame.NOT_ASKED) {
-                violations.add("optional field on a connection of version 1: " + frame);
             }
             if (frame.request() instanceof Request.Attach attach) {
                 attaching = attach.session();
@@ -446,34 +458,36 @@ final class ScriptedCluster implements Transport, Scheduler {
             Response canned = answersInstead.apply(request);
             if (canned != null) {
                 deliver(new ResponseFrame(frame.callId(), canned));
-            } else if (request instanceof Request.Hello hello) {
-                int newest = Math.min(hello.maxVersion(), version);
-                agreedVersion = newest;
-                if (newest >= Request.Kind.AUTHENTICATE.version()
-                        && !node.identity.equals(ClusterIdentity.UNKNOWN)) {
-                    deliver(new ResponseFrame(ResponseFrame.PUSH, node.identity));
-                }
-                Request older = new Request.Hello(hello.minVersion(), newest, hello.login());
-                served.receive(new RequestFrame(frame.group(), frame.callId(), older));
-            } else if (request instanceof Request.DescribeCluster
-                    && !node.identity.equals(ClusterIdentity.UNKNOWN)) {
-                deliver(
-                        new ResponseFrame(
-                                frame.callId(),
-                                new Response.ClusterView(node.identity.id(), List.of())));
+            } else if (request instanceof Request.Hello) {
+                isGreeted = true;
+                deliver(new ResponseFrame(ResponseFrame.PUSH, node.identity));
+                deliver(new ResponseFrame(ResponseFrame.PUSH, node.route()));
+                served.receive(frame);
+            } else if (request instanceof Request.StandBy) {
+                answerForServer(frame, node.route());
+            } else if (request instanceof Request.Relay) {
+                answerForServer(
+                        frame, node.route().leads() ? new Response.Done() : node.notLeader());
             } else if (node == leader || request instanceof Request.Authenticate) {
                 served.receive(frame);
             } else {
-                deliver(new ResponseFrame(frame.callId(), node.answerWithoutMajority(request)));
-                // The server would close the connection as idle.
-                served.receive(new RequestFrame(0, UNASKED, new Request.DescribeRedisPort()));
+                answerForServer(frame, node.answerWithoutMajority(request));
             }
+        }
+
+        private void answerForServer(RequestFrame frame, Response response) {
+            deliver(new ResponseFrame(frame.callId(), response));
+            // The server would close the connection as idle.
+            served.receive(new RequestFrame(0, UNASKED, new Request.DescribeRedisPort()));
         }
 
         /** Passes on what the server writes, as if this connection's node had. */
         private void fromServer(ResponseFrame frame) {
             Response response = frame.response();
-            if (frame.callId() == UNASKED || (frame.isPush() && !node.hasServer)) {
+            if (frame.callId() == UNASKED
+                    || (frame.isPush() && !node.hasServer)
+                    || response instanceof Response.Route
+                    || response instanceof ClusterIdentity) {
                 return;
             }
             if (response instanceof Response.Welcome welcome) {

@@ -69,16 +69,6 @@ class SemaphoreTest extends SimulatedClient {
     }
 
     @Test
-    void anOldNodeIsNotAskedForMoreThanTheDeclaredPermits() {
-        cluster.version = 2;
-        cluster.cutConnections();
-        loop.advance(Duration.ofSeconds(1));
-        assertThat(failureOf(afterAMoment(three.acquireAsync(4, OPTIONS))))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("the semaphore \"s\" has 3 permits, so 4 cannot be acquired");
-    }
-
-    @Test
     void onlyThePermitsThatCanExistAreAskedFor() {
         for (int wrong : new int[] {0, 1_000_001}) {
             assertThatIllegalArgumentException()

@@ -89,7 +89,7 @@ final class VirtualServer {
         apply(new Command.SetMembership(new Membership(version, 0, voters, List.of())));
     }
 
-    private Outcome apply(Command command) {
+    Outcome apply(Command command) {
         Outcome outcome = node.log().apply(command);
         assertThat(outcome).isNotInstanceOf(Outcome.Refused.class);
         return outcome;

@@ -24,7 +24,7 @@ class BuildScriptsTest {
             set -euo pipefail
             cd "$FOLDER"
             PATH=$PWD/bin:$PATH
-            built() { mkdir -p raft-lock-server/$1/lib; touch -d "$2" raft-lock-server/$1/raft-lock-server-1.jar; }
+            built() { mkdir -p raft-lock-cli/$1/lib; touch -d "$2" raft-lock-cli/$1/raft-lock-server-1.jar; }
             chosen() (. scripts/lib.sh; "$@" >/dev/null; echo "${server_target##*/}")
             maven_does() { printf '#!/bin/bash\\n%s\\n' "$1" >bin/mvn; chmod +x bin/mvn; }
             """;
@@ -36,8 +36,8 @@ class BuildScriptsTest {
         run(
                 """
                 cp -r "$CHECKOUT/scripts" .
-                mkdir -p bin {raft-lock-client,raft-lock-server,raft-lock-engine-queues}/src/main
-                touch -d 2020-01-01 {.,raft-lock-client,raft-lock-server,raft-lock-engine-queues}/pom.xml */src/main
+                mkdir -p bin {raft-lock-cli,raft-lock-client,raft-lock-server,raft-lock-engine-queues}/src/main
+                touch -d 2020-01-01 {.,raft-lock-cli,raft-lock-client,raft-lock-server,raft-lock-engine-queues}/pom.xml */src/main
                 """);
     }
 
@@ -45,7 +45,7 @@ class BuildScriptsTest {
     void theNewestBuildRunsEvenIfOnlyOneOfItsLibrariesIsNewer() {
         assertThat(run("built target/quick 2021-01-01; chosen :")).isEqualTo("quick");
         assertThat(run("built target 2021-01-02; chosen :")).isEqualTo("target");
-        assertThat(run("touch raft-lock-server/target/quick/lib/raft-lock-client-1.jar; chosen :"))
+        assertThat(run("touch raft-lock-cli/target/quick/lib/raft-lock-client-1.jar; chosen :"))
                 .isEqualTo("quick");
     }
 
@@ -71,7 +71,7 @@ class BuildScriptsTest {
     @Test
     void theJarOfAnInterruptedBuildIsBuiltAgain() {
         run("built target/quick 2019-01-01");
-        run("maven_does 'touch raft-lock-server/target/quick/*.jar; exit 130'");
+        run("maven_does 'touch raft-lock-cli/target/quick/*.jar; exit 130'");
         run("! chosen build_if_needed");
 
         run("maven_does 'echo $* >>calls'; chosen build_if_needed; chosen build_if_needed");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TlsOptions;
+import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
@@ -40,7 +42,6 @@ import java.util.zip.ZipFile;
 /** The examples of the manual, in projects that have only the published jars and poms. */
 class ConsumersIT {
     private static final Path FOLDER = Path.of("target", "consumers").toAbsolutePath();
-    private static final String CLI = "io.raftlock.cli.Main";
     private static final String SECRET_VARIABLE = "RAFT_LOCK_ADMIN_SECRET";
     private static final String SECRET = "secret-of-this-test";
 
@@ -61,8 +62,8 @@ class ConsumersIT {
                         "the node",
                         projects.java(
                                 "server",
-                                projects.jars("server"),
-                                CLI,
+                                List.of(Distribution.find().jar()),
+                                "io.raftlock.cli.Main",
                                 "server",
                                 "--config",
                                 "node.yaml"),
@@ -149,8 +150,8 @@ class ConsumersIT {
                         "the node with TLS",
                         projects.java(
                                 "server",
-                                projects.jars("server"),
-                                CLI,
+                                List.of(Distribution.find().jar()),
+                                "io.raftlock.cli.Main",
                                 "server",
                                 "--config",
                                 "node.yaml"),
@@ -209,10 +210,7 @@ class ConsumersIT {
                 .filteredOn(export -> !export.isQualified())
                 .extracting(ModuleDescriptor.Exports::source)
                 .containsExactlyInAnyOrder(
-                        "io.raftlock.client",
-                        "io.raftlock.client.guard",
-                        "io.raftlock.protocol",
-                        "io.raftlock.tls");
+                        "io.raftlock.client", "io.raftlock.client.guard", "io.raftlock.protocol");
     }
 
     /**
@@ -269,11 +267,22 @@ class ConsumersIT {
     void embeddedNodesFormAClusterAndOneThatLostItsDataIsReplaced(String project)
             throws IOException {
         projects.compile(project);
+        runInShell(projects.fillIn("{{docs/develop/embedded.md#Create the certificates sh}}"));
         for (String id : List.of("n1", "n2", "n3")) {
             ServerProcess instance = program(project, projects.jars(project), id);
-            instance.environment().putAll(Map.of("NODE_ID", id, SECRET_VARIABLE, SECRET));
+            instance.environment()
+                    .putAll(
+                            Map.of(
+                                    "NODE_ID",
+                                    id,
+                                    SECRET_VARIABLE,
+                                    SECRET,
+                                    "FIRST_DEPLOYMENT",
+                                    "true"));
             instance.start();
         }
+        runInShell(projects.fillIn("{{docs/develop/embedded.md#The first deployment sh}}"));
+        Files.createFile(projects.folder(project).resolve("has-users"));
         programs.forEach(instance -> Projects.awaitOutput(instance, "worked under the lock"));
         String replace =
                 projects.fillIn(
@@ -289,9 +298,16 @@ class ConsumersIT {
         Projects.awaitOutput(n2, "raft-lock members replace n2");
 
         n2.kill();
+        Path tls = projects.folder("billing-tls");
         try (RaftLockClient other =
                 RaftLockClient.builder()
                         .endpoints(projects.address("app-1.example:7401"))
+                        .tls(
+                                TlsOptions.defaults()
+                                        .authority(tls.resolve("ca.pem"))
+                                        .certificate(
+                                                tls.resolve("billing.pem"),
+                                                tls.resolve("billing.key")))
                         .build()) {
             assertThat(other.lock("meanwhile").tryAcquire(Projects.LONG)).isPresent();
         }
@@ -345,10 +361,12 @@ class ConsumersIT {
         }
     }
 
-    /** Runs commands in a shell in which {@code raft-lock} is the published command line. */
+    /** Runs commands in a shell in which {@code raft-lock} is the built program. */
     private static void runInShell(String commands) {
         String java =
-                projects.java("server", projects.jars("server"), CLI).stream()
+                projects
+                        .java("server", List.of(Distribution.find().jar()), "io.raftlock.cli.Main")
+                        .stream()
                         .map(word -> "'" + word.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining(" "));
         String script = "raft-lock() { %s \"$@\"; }\n%s".formatted(java, commands);

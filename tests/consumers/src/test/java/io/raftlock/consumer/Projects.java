@@ -86,6 +86,8 @@ final class Projects {
                 .replaceAll(found -> address(found.group()))
                 .replace("/mnt/builds/repository", release.repository().toString())
                 .replace("/var/lib/billing/raft-lock", "data")
+                .replace("/etc/billing/tls", folder.resolve("billing-tls").toString())
+                .replace("app-1.example,app-2.example,app-3.example", "127.0.0.1")
                 .replace(".nodeId(\"n1\")", ".nodeId(System.getenv(\"NODE_ID\"))");
     }
 

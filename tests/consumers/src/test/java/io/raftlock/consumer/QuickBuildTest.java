@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /** {@code mvn -Dquick install} builds the modules outside the profiles, and compiles no tests. */
@@ -17,8 +16,9 @@ class QuickBuildTest {
 
         assertThat(modules).containsAll(Release.publishedModules().values());
         for (String module : modules) {
-            Path pom = Checkout.ROOT.resolve(module).resolve("pom.xml");
-            assertThat(Checkout.elements(pom, "type"))
+            String pom = Checkout.read(Checkout.ROOT.resolve(module).resolve("pom.xml"));
+            String inQuickBuild = pom.replaceAll("(?s)<name>!quick</name>.*?</profile>", "");
+            assertThat(Checkout.matches("<type>(.*)</", inQuickBuild))
                     .as("%s belongs in the profile test-modules", module)
                     .doesNotContain("test-jar");
         }

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * The published artifacts keep the {@link Signatures} of all releases, which are listed in {@code
- * src/test/api}. With {@code -Dapi.record}, those of this build are added to the lists, except for
- * {@link Internals}. Internals that are already listed stay listed and checked.
+ * The published artifacts keep the {@link Signatures} of their released API, which are listed in
+ * {@code src/test/api}. With {@code -Dapi.record}, those of this build replace the lists, except
+ * for {@link Internals}.
  */
 class ReleasedApiTest {
     private static final Path LISTS = Path.of("src", "test", "api");
@@ -53,15 +53,14 @@ class ReleasedApiTest {
         Path list = LISTS.resolve(artifact + ".txt");
         List<Path> classPath = artifacts().map(ReleasedApiTest::classes).toList();
         Map<String, Set<String>> released = read(list);
+        assertThat(released.keySet()).noneMatch(INTERNALS::hasType);
         Map<String, Set<String>> current =
                 Signatures.of(classes(artifact), released.keySet(), classPath);
         assertThat(breaks(released, current))
                 .as("changes of %s that break programs built with a release", artifact)
                 .isEmpty();
         if (Boolean.getBoolean("api.record")) {
-            Map<String, Set<String>> api =
-                    Signatures.ofApi(classes(artifact), INTERNALS, classPath);
-            write(recorded(released, current, api), list);
+            write(Signatures.ofApi(classes(artifact), INTERNALS, classPath), list);
         }
     }
 
@@ -108,21 +107,14 @@ class ReleasedApiTest {
 
     @Test
     @Tag("slow")
-    void recordingAddsOnlyApiAndKeepsWhatIsListed(@TempDir Path folder) throws IOException {
-        Map<String, Set<String>> released =
-                compiled(
-                        "interface A { interface Old { void listed(); } }",
-                        folder.resolve("before"));
+    void onlyApiIsRecorded(@TempDir Path folder) throws IOException {
         Path after = folder.resolve("after");
         Files.writeString(
                 Files.createDirectories(after.resolve("io/raftlock")).resolve("Undocumented.java"),
                 "package io.raftlock; public interface Undocumented {}");
-        Map<String, Set<String>> current =
-                compiled(
-                        """
+        compiled(
+                """
                         interface A extends Undocumented {
-                            /** Internal, not public API. */
-                            interface Old { default void listed() {} default void added() {} }
                             /** Internal, not
                              * public API. */
                             interface Marked { interface Nested {} }
@@ -136,41 +128,21 @@ class ReleasedApiTest {
                             default void uses(Undocumented... undocumented) {}
                         }
                         """,
-                        after);
+                after);
         Internals internals = new Internals();
         internals.scan(after, "io/other/*.java, io/raftlock/A.java");
 
-        Map<String, Set<String>> recorded =
-                recorded(released, current, Signatures.ofApi(after, internals, List.of()));
-
-        assertThat(recorded)
+        assertThat(Signatures.ofApi(after, internals, List.of()))
                 .isEqualTo(
                         Map.of(
-                                "io.raftlock.A", interfaceWith("void overloaded(int)"),
-                                "io.raftlock.A.Old", interfaceWith("void listed()"),
+                                "io.raftlock.A",
+                                interfaceWith("void overloaded(int)"),
                                 "io.raftlock.A.Added",
-                                        interfaceWith("abstract void required(A.Marked)")));
-        assertThat(breaks(recorded, current)).isEmpty();
+                                interfaceWith("abstract void required(A.Marked)")));
     }
 
     private static Set<String> interfaceWith(String member) {
         return Set.of("is interface", Signatures.OPEN, member);
-    }
-
-    /** Returns the next list: the released lines in their current form, and all of the API. */
-    private static Map<String, Set<String>> recorded(
-            Map<String, Set<String>> released,
-            Map<String, Set<String>> current,
-            Map<String, Set<String>> api) {
-        Map<String, Set<String>> types = new TreeMap<>(api);
-        for (String type : released.keySet()) {
-            Set<String> lines = new TreeSet<>(api.getOrDefault(type, Set.of()));
-            for (String line : released.get(type)) {
-                lines.add(current.get(type).contains(line) ? line : relaxed(line));
-            }
-            types.put(type, lines);
-        }
-        return types;
     }
 
     /** Removes a modifier that a member can lose without breaking programs. */

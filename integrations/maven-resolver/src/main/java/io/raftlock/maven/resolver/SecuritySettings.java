@@ -1,11 +1,14 @@
 package io.raftlock.maven.resolver;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlock.client.Credentials;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
+import io.raftlock.io.UserFile;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Properties;
 
@@ -47,8 +50,11 @@ final class SecuritySettings {
     private String secret() {
         Path file = file("credentials.secret-file");
         try {
-            return Files.readString(file).strip();
-        } catch (IOException unreadable) {
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(UserFile.read(file)))
+                    .toString()
+                    .strip();
+        } catch (IOException | IllegalArgumentException unreadable) {
             throw new IllegalStateException(
                     "%s cannot be read: correct %scredentials.secret-file".formatted(file, PREFIX),
                     unreadable);

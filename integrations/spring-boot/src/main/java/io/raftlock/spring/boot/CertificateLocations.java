@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.TlsOptions;
+import io.raftlock.io.UserFile;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.pem.PemContent;
@@ -11,6 +12,7 @@ import org.springframework.util.ResourceUtils;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -119,11 +121,15 @@ final class CertificateLocations {
 
     private <T> T read(String location, Parser<T> parser) {
         Path file = file(location);
-        try {
-            return parser.parse(
-                    file == null
-                            ? resources.getResource(location).getContentAsByteArray()
-                            : Files.readAllBytes(file));
+        try (InputStream in =
+                file == null
+                        ? resources.getResource(location).getInputStream()
+                        : Files.newInputStream(file)) {
+            byte[] contents = in.readNBytes(UserFile.MAX_MIB << 20);
+            if (in.read() >= 0) {
+                throw new IOException("it is larger than %d MiB".formatted(UserFile.MAX_MIB));
+            }
+            return parser.parse(contents);
         } catch (FileNotFoundException | NoSuchFileException missing) {
             throw new InvalidSecurityException(
                     "raft-lock.tls: %s does not exist".formatted(location), missing);

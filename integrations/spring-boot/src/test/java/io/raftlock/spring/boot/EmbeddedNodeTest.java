@@ -60,6 +60,7 @@ class EmbeddedNodeTest {
                         "--management.endpoint.health.show-details=always",
                         "--management.health.raft-lock-node.enabled=true",
                         "--raft-lock.embedded.node-id=n1",
+                        "--raft-lock.embedded.options.bootstrap=true",
                         "--raft-lock.embedded.data-dir=" + directory,
                         "--raft-lock.embedded.members[0].id=n1",
                         "--raft-lock.embedded.members[0].raft=127.0.0.1:" + ports.next(),
@@ -88,6 +89,17 @@ class EmbeddedNodeTest {
                     .contains("\"node\":\"n1 has failed: ", file.toString());
             assertThat(ActuatorTest.health(program, "/raftLockNode")).contains("OUT_OF_SERVICE");
         }
+    }
+
+    @Test
+    void aNodeThatWouldBeOpenUnaskedFailsTheStartup() {
+        String exposed =
+                "raft-lock.embedded.options[admin-address]=0.0.0.0:" + new LoopbackPorts().next();
+
+        assertThatThrownBy(() -> start(Listener.class, folder, exposed).close())
+                .hasMessageContainingAll(
+                        "raft-lock.embedded is invalid: tls: missing", "insecure: true");
+        assertThat(folder).isEmptyDirectory();
     }
 
     @Test

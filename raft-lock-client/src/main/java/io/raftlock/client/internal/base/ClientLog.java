@@ -1,12 +1,22 @@
 package io.raftlock.client.internal.base;
 
+import io.raftlock.io.LogQueue;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A logger whose appenders cannot block the client's threads. For use by any thread. */
 public final class ClientLog {
-    private static final Diagnostics LOG_QUEUE = new Diagnostics("raft-lock-log", 10_000);
+    private static final LogQueue LOG_QUEUE =
+            new LogQueue(
+                    task -> ClientThreads.daemon("raft-lock-log", task),
+                    10_000,
+                    dropped ->
+                            LoggerFactory.getLogger(ClientLog.class)
+                                    .warn(
+                                            "the client dropped {} log lines, because logging was blocked",
+                                            dropped));
 
     private final Logger logger;
 
@@ -28,17 +38,8 @@ public final class ClientLog {
         write(() -> logger.warn(format, arguments));
     }
 
-    private void write(Runnable logCall) {
-        LOG_QUEUE.run(
-                () -> {
-                    logCall.run();
-                    long dropped = LOG_QUEUE.takeDropped();
-                    if (dropped > 0) {
-                        logger.warn(
-                                "the client dropped {} log lines, because logging was blocked",
-                                dropped);
-                    }
-                });
+    private static void write(Runnable logCall) {
+        ClientThreads.runAside(LOG_QUEUE, logCall);
     }
 
     /** Waits up to the given time for the queued lines to be written. */

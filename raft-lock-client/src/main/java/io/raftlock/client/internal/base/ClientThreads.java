@@ -1,5 +1,7 @@
 package io.raftlock.client.internal.base;
 
+import io.raftlock.io.LogQueue;
+
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.concurrent.Executor;
@@ -31,6 +33,15 @@ public final class ClientThreads {
      */
     public static boolean isCurrent() {
         return Thread.currentThread() instanceof Own;
+    }
+
+    /** Queues the call if this thread is one of the client's own, and otherwise runs it at once. */
+    public static void runAside(LogQueue queue, Runnable call) {
+        if (isCurrent()) {
+            queue.submit(/* isImportant= */ true, call);
+        } else {
+            call.run();
+        }
     }
 
     /**

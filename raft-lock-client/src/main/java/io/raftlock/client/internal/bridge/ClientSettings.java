@@ -2,7 +2,7 @@ package io.raftlock.client.internal.bridge;
 
 import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.client.internal.base.HandOffLimit;
-import io.raftlock.client.internal.link.Address;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Login;
 
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param metrics creates the metrics, given the client's name
  */
 public record ClientSettings(
-        List<Address> endpoints,
+        List<HostPort> endpoints,
         String cluster,
         Duration sessionTtl,
         Duration requestTimeout,

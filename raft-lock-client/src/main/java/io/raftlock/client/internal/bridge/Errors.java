@@ -79,10 +79,6 @@ public final class Errors {
                     "%d permits of the semaphore \"%s\" cannot be acquired: %s"
                             .formatted(mode.permits(), lock.name(), refused.message()));
         }
-        if (code == ErrorCode.UNSUPPORTED_VERSION && mode.permits() > mode.limit()) {
-            // An old cluster cannot validate the request, so the declared permits are the limit.
-            return impossiblePermits(lock.name(), mode.limit(), mode.permits());
-        }
         return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
                 ? latchEnded(lock.name())
                 : refusal(lock.name(), refused);
@@ -101,15 +97,6 @@ public final class Errors {
                         RefusalCode.CANCELLED,
                         "the latch \"%s\" was deleted or reached the end of its lifetime before it opened"
                                 .formatted(name));
-    }
-
-    /** Returns the exception for an action that the cluster's version does not support. */
-    public static LockRefusedException tooOld(String action, LockName name) {
-        return ApiAccess.get()
-                .refused(
-                        RefusalCode.INCOMPATIBLE,
-                        "the cluster is too old to %s \"%s\"; upgrade all its nodes"
-                                .formatted(action, name));
     }
 
     private static String advice(Response.Refused refused) {

@@ -8,8 +8,9 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.ClientLog;
-import io.raftlock.client.internal.base.Diagnostics;
+import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.io.LogQueue;
 import io.raftlock.protocol.LockRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,11 @@ public final class MicrometerMetrics implements ClientMetrics {
     private final AtomicInteger cached = new AtomicInteger();
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
-    private final Diagnostics backgroundUpdates =
-            new Diagnostics("raft-lock-metrics", MAX_QUEUED_UPDATES);
+    private final LogQueue backgroundUpdates =
+            new LogQueue(
+                    task -> ClientThreads.daemon("raft-lock-metrics", task),
+                    MAX_QUEUED_UPDATES,
+                    dropped -> {});
     private boolean isClosed;
 
     /**
@@ -207,7 +211,7 @@ public final class MicrometerMetrics implements ClientMetrics {
     }
 
     private void update(LockRequest lock, Consumer<LockMeters> change) {
-        backgroundUpdates.run(() -> updateNow(lock, change));
+        ClientThreads.runAside(backgroundUpdates, () -> updateNow(lock, change));
     }
 
     /**

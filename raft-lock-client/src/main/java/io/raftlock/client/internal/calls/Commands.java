@@ -44,15 +44,6 @@ public final class Commands {
     }
 
     /**
-     * Like {@link #run}, for a command that sets how long the cluster keeps the state. Also fails
-     * if the cluster is too old to support such lifetimes.
-     */
-    public Response runWithLifetime(LockName name, CommandCall.Factory factory) {
-        return requireAccepted(
-                name, requireSupported("set a lifetime for", name, sendAndWait(name, factory)));
-    }
-
-    /**
      * Deletes a latch, or undoes the resize of a semaphore. Fails as {@link #run} does.
      *
      * @return false if there was nothing to delete
@@ -63,19 +54,11 @@ public final class Commands {
                         name,
                         (session, number, answeredUpTo) ->
                                 new Request.Delete(session, number, answeredUpTo, name, kind));
-        if (isRefusal(answer, ErrorCode.NOT_HOLDER)) {
+        if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.NOT_HOLDER) {
             return false;
         }
-        String action = kind == LockMode.Kind.LATCH ? "delete the latch" : "reset the semaphore";
-        Response unused = requireAccepted(name, requireSupported(action, name, answer));
+        Response unused = requireAccepted(name, answer);
         return true;
-    }
-
-    private static Response requireSupported(String action, LockName name, Response answer) {
-        if (isRefusal(answer, ErrorCode.UNSUPPORTED_VERSION)) {
-            throw Errors.tooOld(action, name);
-        }
-        return answer;
     }
 
     private static Response requireAccepted(LockName name, Response answer) {
@@ -83,10 +66,6 @@ public final class Commands {
             throw Errors.refusal(name, refused);
         }
         return answer;
-    }
-
-    private static boolean isRefusal(Response answer, ErrorCode code) {
-        return answer instanceof Response.Refused refused && refused.code() == code;
     }
 
     private Response sendAndWait(LockName name, CommandCall.Factory factory) {

@@ -3,8 +3,6 @@ package io.raftlock.client.internal.calls;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockDetails;
 import io.raftlock.client.LockInfo;
-import io.raftlock.client.LockRefusedException;
-import io.raftlock.client.RefusalCode;
 import io.raftlock.client.TokenStatus;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Durations;
@@ -42,17 +40,9 @@ public final class Queries {
             return status;
         }
         // The token is greater than the oldest holder's, so it may belong to a later holder.
-        try {
-            return inspect(name, new Request.DescribeLock(name), Response.LockDetails.class)
-                    .map(lock -> Descriptions.statusAmong(token, lock))
-                    .orElse(TokenStatus.STALE);
-        } catch (LockRefusedException refused) {
-            if (refused.code() != RefusalCode.INCOMPATIBLE) {
-                throw refused;
-            }
-            // Nodes that are too old to report details do not support shared locks either.
-            return status;
-        }
+        return inspect(name, new Request.DescribeLock(name), Response.LockDetails.class)
+                .map(lock -> Descriptions.statusAmong(token, lock))
+                .orElse(TokenStatus.STALE);
     }
 
     /** Returns the holder of the lock, or empty if there is none. Not interruptible. */

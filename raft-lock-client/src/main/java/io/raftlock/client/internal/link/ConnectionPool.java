@@ -1,5 +1,7 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.io.HostPort;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ final class ConnectionPool {
 
     private static final Comparator<NodeConnection> BEST_FIRST =
             Comparator.comparing(NodeConnection::isLate)
-                    .thenComparing(connection -> !connection.offer().mayServe())
+                    .thenComparing(connection -> !connection.offer().serves())
                     .thenComparingLong(connection -> -connection.offer().term())
                     .thenComparing(connection -> connection.offer().kind());
 
@@ -63,7 +65,7 @@ final class ConnectionPool {
     }
 
     /** Returns the addresses that answering nodes report for the leader. */
-    List<Address> namedLeaders() {
+    List<HostPort> namedLeaders() {
         return others(null)
                 .filter(connection -> !connection.isSilent())
                 .flatMap(connection -> Stream.ofNullable(connection.offer().leader()))
@@ -72,17 +74,17 @@ final class ConnectionPool {
     }
 
     /** Whether a connection to the address exists, and has not fallen silent. */
-    boolean covers(Address address) {
+    boolean covers(HostPort address) {
         return connections.stream().anyMatch(each -> each.leadsTo(address) && !each.isSilent());
     }
 
     /** Whether a connection to the address exists, in whatever state. */
-    boolean includes(Address address) {
+    boolean includes(HostPort address) {
         return connections.stream().anyMatch(each -> each.leadsTo(address));
     }
 
     /** Opens a connection if there is room for it, or room can be made. */
-    boolean dial(Address address, @Nullable NodeConnection used) {
+    boolean dial(HostPort address, @Nullable NodeConnection used) {
         if (isFull()) {
             // The choice depends on the clock, so a second look might find none.
             Optional<NodeConnection> dispensable = leastUseful(used);
@@ -109,12 +111,12 @@ final class ConnectionPool {
         long answering = others(null).filter(connection -> !connection.isLate()).count();
         return last(ready, other -> answering > (other.isLate() ? 1 : 2) || dials.isEmpty())
                 .or(() -> last(dials, dial -> isHopeless(dial, dials)))
-                .or(() -> last(ready, other -> answering > 1 && !other.offer().mayServe()));
+                .or(() -> last(ready, other -> answering > 1 && !other.offer().serves()));
     }
 
     /** One dial always gets its full time: the oldest of those most likely to reach the leader. */
     private boolean isHopeless(NodeConnection dial, List<NodeConnection> dials) {
-        List<Address> leaders = namedLeaders();
+        List<HostPort> leaders = namedLeaders();
         Comparator<NodeConnection> likeliestFirst =
                 Comparator.comparing(this::isUnlikely)
                         .thenComparing(each -> !leaders.contains(each.address));

@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.Backoff;
+import io.raftlock.io.HostPort;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +44,12 @@ final class Dialer {
     private final Backoff backgroundPauses;
 
     /** When each leader that is currently named was last dialed. */
-    private final Map<Address, Long> leaderDialedNanos = new HashMap<>();
+    private final Map<HostPort, Long> leaderDialedNanos = new HashMap<>();
 
     /** The dial that the search gives a moment before it tries another address. */
     private @Nullable NodeConnection promisingDial;
 
-    private @Nullable Address missedLeader;
+    private @Nullable HostPort missedLeader;
     private long nextSearchNanos;
     private long redialFromNanos;
     private boolean isBackgroundPlanned;
@@ -90,8 +91,8 @@ final class Dialer {
         if (now - nextSearchNanos > 0) {
             nextSearchNanos = now + pauseNanos;
         }
-        Address leader = formerlyUsed.offer().leader();
-        if (leader != null && spare.filter(other -> other.offer().term() != 0).isPresent()) {
+        HostPort leader = formerlyUsed.offer().leader();
+        if (leader != null && spare.isPresent()) {
             // If that leader is alive, the spare relays to it.
             leaderDialedNanos.put(leader, now);
         }
@@ -99,8 +100,16 @@ final class Dialer {
         missedLeader = spare.map(other -> other.offer().leader()).orElse(null);
     }
 
+    /** Notes that the last spare has failed too, so that no node will announce a leader. */
+    void lostSpare() {
+        long soonNanos = alarm.nowNanos() + searchPauses.nextNanos();
+        if (nextSearchNanos - soonNanos > 0) {
+            nextSearchNanos = soonNanos;
+        }
+    }
+
     private void restartIfRested(long now) {
-        if (now - nextSearchNanos > NodeConnection.DEAD_NANOS / 2) {
+        if (now - nextSearchNanos > LeaderLink.DEAD_NANOS / 2) {
             searchPauses.reset();
             redialPauses.reset();
         }
@@ -108,10 +117,10 @@ final class Dialer {
 
     /** Dials the reported leaders that have no connection. */
     void dialLeaders(@Nullable NodeConnection used) {
-        List<Address> leaders = pool.namedLeaders();
+        List<HostPort> leaders = pool.namedLeaders();
         long now = alarm.nowNanos();
         leaderDialedNanos.values().removeIf(nanos -> now - nanos > silenceNanos);
-        for (Address leader : leaders) {
+        for (HostPort leader : leaders) {
             Long dialedNanos = leaderDialedNanos.get(leader);
             if (!pool.covers(leader)
                     && (!pool.isFull()
@@ -130,15 +139,15 @@ final class Dialer {
      */
     void search(@Nullable NodeConnection used) {
         boolean triesAll = used == null || used.isSilent();
-        Optional<Address> balancer = balancerToRedial();
+        Optional<HostPort> balancer = balancerToRedial();
         NodeConnection promising = promisingDial;
         if ((promising != null && pool.dials().anyMatch(promising::equals) && !promising.isLate())
                 || !alarm.hasPassed(nextSearchNanos)
                 || !pool.hasRoom(used)) {
             return;
         }
-        Predicate<Address> isWanted = each -> triesAll || !endpoints.hasProblem(each);
-        List<Address> addresses =
+        Predicate<HostPort> isWanted = each -> triesAll || !endpoints.hasProblem(each);
+        List<HostPort> addresses =
                 balancer.map(List::of).orElseGet(() -> endpoints.next(pool::covers, isWanted));
         if (addresses.isEmpty()) {
             return;
@@ -151,12 +160,12 @@ final class Dialer {
     }
 
     /** Returns a load balancer whose nodes name a leader that is probably alive. */
-    private Optional<Address> balancerToRedial() {
+    private Optional<HostPort> balancerToRedial() {
         for (NodeConnection follower : pool.others(null).toList()) {
-            Address leader = follower.offer().leader();
+            HostPort leader = follower.offer().leader();
             if (leader != null
                     && !follower.isLate()
-                    && !follower.offer().mayServe()
+                    && !follower.offer().serves()
                     && endpoints.mayBeBehind(leader, follower.address)) {
                 if (missedLeader != null && !pool.namedLeaders().contains(missedLeader)) {
                     redialFromNanos = alarm.nowNanos();
@@ -172,7 +181,7 @@ final class Dialer {
         return Optional.empty();
     }
 
-    private boolean dialUrgently(Address address, @Nullable NodeConnection used) {
+    private boolean dialUrgently(HostPort address, @Nullable NodeConnection used) {
         boolean isPromising =
                 endpoints.isFront(address)
                         || !(endpoints.hasProblem(address) || endpoints.isUnlikely(address));
@@ -191,7 +200,7 @@ final class Dialer {
 
     /** Dials the leader if the client is relayed, and another node if it lacks a spare. */
     void improve(NodeConnection used, boolean wantsSpare) {
-        Address leader = used.offer().kind() == Offer.Kind.RELAYS ? used.offer().leader() : null;
+        HostPort leader = used.offer().kind() == Offer.Kind.RELAYS ? used.offer().leader() : null;
         boolean lacksLeader = leader != null && !pool.covers(leader);
         boolean lacksSpare = wantsSpare && pool.spare(used).isEmpty();
         if (!isBackgroundPlanned) {
@@ -210,7 +219,7 @@ final class Dialer {
     }
 
     private void dialInBackground(
-            NodeConnection used, @Nullable Address leader, boolean lacksSpare) {
+            NodeConnection used, @Nullable HostPort leader, boolean lacksSpare) {
         if (leader != null) {
             dialUnlessDialing(leader, used);
             if (!lacksSpare && endpoints.isBalancer(used.address)) {
@@ -225,7 +234,7 @@ final class Dialer {
         }
     }
 
-    private void dialUnlessDialing(Address address, NodeConnection used) {
+    private void dialUnlessDialing(HostPort address, NodeConnection used) {
         if (pool.dials().noneMatch(dial -> dial.address.equals(address))) {
             pool.dial(address, used);
         }

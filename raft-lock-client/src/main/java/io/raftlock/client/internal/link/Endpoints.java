@@ -1,5 +1,6 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.ProtocolLimits;
 
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class Endpoints {
     private long roundTripNanos;
 
     private static final class Node {
-        private final Address address;
+        private final HostPort address;
         private volatile @Nullable String problem;
 
         private double turn;
@@ -46,23 +47,23 @@ public final class Endpoints {
         private boolean isBusy;
 
         /** Whether the last attempt failed or found no leader. A late handshake does not count. */
-        private boolean cannotServe;
+        private volatile boolean cannotServe;
 
         private @Nullable String nodeId;
         private boolean leadsToSeveralNodes;
 
-        Node(Address address) {
+        Node(HostPort address) {
             this.address = address;
         }
 
         @Override
         public String toString() {
-            String text = problem;
+            String text = problem == null && cannotServe ? "knows of no leader" : problem;
             return text == null ? address.toString() : address + " (" + text + ")";
         }
     }
 
-    public Endpoints(List<Address> addresses, RandomGenerator random) {
+    public Endpoints(List<HostPort> addresses, RandomGenerator random) {
         this.random = random;
         this.nodes = addresses.stream().distinct().map(Node::new).toList();
         this.configuredCount = nodes.size();
@@ -78,7 +79,7 @@ public final class Endpoints {
      * is not promising. An address that is taken is passed over, unless it is a front and the best
      * chance of reaching another node.
      */
-    List<Address> next(Predicate<Address> isTaken, Predicate<Address> isWanted) {
+    List<HostPort> next(Predicate<HostPort> isTaken, Predicate<HostPort> isWanted) {
         boolean areAllTaken = configured().allMatch(node -> isTaken.test(node.address));
         Predicate<Node> mayLeadElsewhere =
                 node -> isFront(node.address) && (areAllTaken || node.leadsToSeveralNodes);
@@ -86,15 +87,15 @@ public final class Endpoints {
                 mayLeadElsewhere
                         .or(node -> !isTaken.test(node.address))
                         .and(node -> isWanted.test(node.address));
-        Optional<Address> likely = takeTurn(isEligible.and(node -> !node.isUnlikely));
-        Optional<Address> unlikely =
+        Optional<HostPort> likely = takeTurn(isEligible.and(node -> !node.isUnlikely));
+        Optional<HostPort> unlikely =
                 likely.filter(isTaken.or(this::hasProblem).negate()).isPresent()
                         ? Optional.empty()
                         : takeTurn(isEligible.and(node -> node.isUnlikely));
         return Stream.concat(likely.stream(), unlikely.stream()).toList();
     }
 
-    private Optional<Address> takeTurn(Predicate<Node> isEligible) {
+    private Optional<HostPort> takeTurn(Predicate<Node> isEligible) {
         Optional<Node> next =
                 nodes.stream()
                         .filter(isEligible)
@@ -104,35 +105,35 @@ public final class Endpoints {
     }
 
     /** Gives the address the next turn. */
-    void prefer(Address address) {
+    void prefer(HostPort address) {
         find(address).ifPresent(node -> node.turn = Double.NEGATIVE_INFINITY);
     }
 
-    boolean isFront(Address address) {
+    boolean isFront(HostPort address) {
         return configured().anyMatch(node -> node.address.equals(address) && !node.isMember);
     }
 
     /** Whether the address is a front that has led to different nodes. */
-    boolean isBalancer(Address address) {
+    boolean isBalancer(HostPort address) {
         return isFront(address) && find(address).orElseThrow().leadsToSeveralNodes;
     }
 
     /** Whether the leader may be reachable only through the address, as behind a load balancer. */
-    boolean mayBeBehind(Address leader, Address address) {
+    boolean mayBeBehind(HostPort leader, HostPort address) {
         return isFront(address)
                 && (!isConfigured(leader) || find(address).orElseThrow().leadsToSeveralNodes);
     }
 
-    boolean isConfigured(Address address) {
+    boolean isConfigured(HostPort address) {
         return configured().anyMatch(node -> node.address.equals(address));
     }
 
     /** Whether the last attempt at the address has failed or is late. */
-    boolean hasProblem(Address address) {
+    boolean hasProblem(HostPort address) {
         return find(address).filter(node -> node.problem != null).isPresent();
     }
 
-    boolean isUnlikely(Address address) {
+    boolean isUnlikely(HostPort address) {
         return find(address).filter(node -> node.isUnlikely).isPresent();
     }
 
@@ -151,16 +152,20 @@ public final class Endpoints {
 
     /** Whether no node can serve, or the leader has said that it is busy. */
     boolean areUnavailable() {
-        return nodes.stream().allMatch(node -> node.cannotServe)
-                || nodes.stream().anyMatch(node -> node.isBusy);
+        return nodes.stream().allMatch(node -> node.cannotServe) || isBusy();
     }
 
-    List<Address> addresses() {
+    /** Whether the leader has said that it is busy. */
+    public boolean isBusy() {
+        return nodes.stream().anyMatch(node -> node.isBusy);
+    }
+
+    List<HostPort> addresses() {
         return nodes.stream().map(node -> node.address).toList();
     }
 
     /** Records that the address is a member's, and adds it if it is new. */
-    void learn(Address address) {
+    void learn(HostPort address) {
         if (find(address).isEmpty()) {
             List<Node> newNodes = new ArrayList<>(nodes);
             if (newNodes.size() == configuredCount + ProtocolLimits.MAX_ADDRESSES) {
@@ -177,7 +182,7 @@ public final class Endpoints {
      * unable to reach the members' own addresses, so those addresses are preferred only if the
      * client has just reached the reporting node at one of them. Otherwise the fronts are.
      */
-    void learnMembers(List<Address> members, Address reporterAddress) {
+    void learnMembers(List<HostPort> members, HostPort reporterAddress) {
         if (members.isEmpty()) {
             return;
         }
@@ -196,14 +201,14 @@ public final class Endpoints {
         }
     }
 
-    private Node learnedNode(Address address) {
+    private Node learnedNode(HostPort address) {
         Node node = new Node(address);
         node.turn = random.nextDouble();
         return node;
     }
 
     /** Records that a node has completed a handshake at the address. */
-    void reached(Address address, String nodeId) {
+    void reached(HostPort address, String nodeId) {
         answers(address);
         find(address)
                 .ifPresent(
@@ -215,34 +220,34 @@ public final class Endpoints {
                         });
     }
 
-    void answers(Address address) {
+    void answers(HostPort address) {
         setProblem(address, null, false);
         find(address).ifPresent(node -> node.cannotServe = false);
     }
 
     /** Records what the node at the address has offered. */
-    void offered(Address address, Offer offer) {
+    void offered(HostPort address, Offer offer) {
         answers(address);
-        Address leader = offer.leader();
+        HostPort leader = offer.leader();
         if (leader != null) {
             learn(leader);
         }
-        if (!offer.mayServe() && leader == null) {
+        if (!offer.serves() && leader == null) {
             cannotServe(address);
-        } else if (!offer.mayServe() && leader != null && mayBeBehind(leader, address)) {
+        } else if (!offer.serves() && leader != null && mayBeBehind(leader, address)) {
             setProblem(
                     address,
-                    "leads to a follower that does not relay to the leader at %s: check that it runs 0.5.0 or later and reaches the leader"
+                    "leads to a follower that does not relay to the leader at %s: check that it reaches the leader, and uses the same TLS mode"
                             .formatted(leader),
                     false);
         }
     }
 
-    void cannotServe(Address address) {
+    void cannotServe(HostPort address) {
         find(address).ifPresent(node -> node.cannotServe = true);
     }
 
-    void setProblem(Address address, @Nullable String problem, boolean isBusy) {
+    void setProblem(HostPort address, @Nullable String problem, boolean isBusy) {
         find(address)
                 .ifPresent(
                         node -> {
@@ -255,7 +260,7 @@ public final class Endpoints {
         return nodes.stream().limit(configuredCount);
     }
 
-    private Optional<Node> find(Address address) {
+    private Optional<Node> find(HostPort address) {
         return nodes.stream().filter(node -> node.address.equals(address)).findFirst();
     }
 
@@ -272,5 +277,28 @@ public final class Endpoints {
 
     private static String join(Stream<Node> nodes) {
         return nodes.map(Node::toString).collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Parses configured addresses. Surrounding whitespace is ignored, and one string may contain
+     * several addresses, separated by commas.
+     *
+     * @throws IllegalArgumentException if one of them is not an address
+     */
+    public static List<HostPort> parse(String... texts) {
+        String all = String.join(",", texts);
+        return Stream.of(texts)
+                .flatMap(text -> Stream.of(text.split(",", -1)))
+                .map(String::strip)
+                .map(text -> HostPort.tryParse(text).orElseThrow(() -> invalid(text, all)))
+                .toList();
+    }
+
+    private static IllegalArgumentException invalid(String text, String all) {
+        String detail =
+                text.isEmpty()
+                        ? "one of \"%s\" is empty".formatted(all)
+                        : "this one is \"%s\"".formatted(text);
+        return new IllegalArgumentException("an endpoint must be host:port, but " + detail);
     }
 }

@@ -4,12 +4,15 @@ import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.connection.ClusterGate;
 import io.raftlock.connection.ClusterPin;
+import io.raftlock.connection.RequestWindow;
+import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -22,11 +25,12 @@ import java.util.random.RandomGenerator;
  * closes nothing. After every event, {@link #review} applies this rule to the current state.
  *
  * <p>After a move, requests on the former connection get no answer: the owner is told, and sends
- * them again.
+ * them again. The exception is a request that is not {@linkplain Request#isSafeToRepeat safe to
+ * repeat}: it always gets an answer, at worst {@link Response.Unknown}.
  */
 public final class LeaderLink {
-    /** A request that needs no session or right, and that only a leader with a majority answers. */
-    public static final Request PING = new Request.DescribeCaller("");
+    /** After this long, an answer could no longer save a lease of the default length. */
+    public static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final ClientLog LOG = new ClientLog(LeaderLink.class);
 
@@ -37,7 +41,7 @@ public final class LeaderLink {
     private final Owner owner;
     private final Settings settings;
     private final Alarm alarm;
-    private final ClusterGate<Address> gate;
+    private final ClusterGate gate;
     private final ConnectionPool pool;
     private final Dialer dialer;
     private final SearchLog searchLog;
@@ -66,40 +70,49 @@ public final class LeaderLink {
     /**
      * The settings for connections to nodes.
      *
-     * @param hello the first request on each connection
+     * @param login the credentials, if any
      * @param silenceNanos how long a node may leave a request unanswered before another is
      *     preferred
      * @param periodNanos the time between two keep-alives
+     * @param deadNanos after how long a connection that leaves a request unanswered is closed
      * @param cluster the cluster that the nodes must belong to
      */
     public record Settings(
-            Request.Hello hello, long silenceNanos, long periodNanos, ClusterPin cluster) {}
+            @Nullable Login login,
+            long silenceNanos,
+            long periodNanos,
+            long deadNanos,
+            ClusterPin cluster) {}
 
-    /** The owner of the link. */
+    /** The owner of the link. The defaults are those of one without a session. */
     public interface Owner {
         /** Called when a node is ready for requests. It may still turn out not to serve them. */
         void linkUp();
 
         /** Called when the connection is given up, along with all unanswered requests. */
-        void linkDown();
+        default void linkDown() {}
 
         /** Called when the used connection falls silent, and when it answers again. */
-        void linkStalled(boolean isStalled);
+        default void linkStalled(boolean isStalled) {}
 
         /** Called when the leader rejects this client's credentials. The search continues. */
         void denied(Response.Refused refused);
 
         /** Called when the node sends a message that is not the response to a request. */
-        void pushed(Response response);
+        default void pushed(Response response) {}
 
         /** Called when another cluster has replaced the client's, so that its locks are void. */
-        void clusterReplaced();
+        default void clusterReplaced() {}
 
         /** Whether the client has a session, or is opening one. */
-        boolean hasSession();
+        default boolean hasSession() {
+            return false;
+        }
 
         /** Whether the client may still hold locks. */
-        boolean hasLiveLease();
+        default boolean hasLiveLease() {
+            return false;
+        }
     }
 
     /** Handles the response to one request. */
@@ -124,15 +137,14 @@ public final class LeaderLink {
         this.owner = owner;
         this.settings = settings;
         searchLog = new SearchLog(endpoints);
-        credentialsCheck = new CredentialsCheck(settings.hello().login());
+        credentialsCheck = new CredentialsCheck(settings.login());
         alarm = new Alarm(loop, this::review);
         Events events = new Events();
         gate =
-                new ClusterGate<>(
+                new ClusterGate(
                         settings.cluster(), new ClusterProbes(loop, transport, endpoints), events);
         NodeConnection.Context context =
-                new NodeConnection.Context(
-                        loop, alarm, transport, endpoints, settings, gate, events);
+                new NodeConnection.Context(alarm, transport, endpoints, settings, gate, events);
         pool = new ConnectionPool(context);
         dialer = new Dialer(context, pool, random);
         silenceMoveNanos = loop.nanoTime();
@@ -166,6 +178,23 @@ public final class LeaderLink {
             throw new IllegalStateException("no connection");
         }
         used.send(request, handler);
+    }
+
+    /** Dials the leader now if the link is relayed, rather than after a pause. */
+    public void dialLeader() {
+        dialer.dialLeaders(used);
+    }
+
+    /** Whether the link is relayed, and may be about to reach the leader itself. */
+    public boolean isAboutToMove() {
+        return used != null
+                && used.offer().kind() == Offer.Kind.RELAYS
+                && pool.dials().anyMatch(dial -> !dial.isLate());
+    }
+
+    /** Returns a window that delays a keep-alive by at most half its period, and at most 1 s. */
+    public RequestWindow newWindow() {
+        return new RequestWindow(Math.min(settings.periodNanos() / 2, TimeUnit.SECONDS.toNanos(1)));
     }
 
     /** Notes a response that only a leader can give. */
@@ -257,7 +286,7 @@ public final class LeaderLink {
     private Optional<NodeConnection> betterConnection() {
         NodeConnection current = used;
         if (current == null) {
-            return pool.others(null).filter(other -> other.offer().mayServe()).findFirst();
+            return pool.others(null).filter(other -> other.offer().serves()).findFirst();
         }
         return pool.others(current)
                 .filter(other -> other.offer().serves() && !other.isLate())
@@ -270,7 +299,7 @@ public final class LeaderLink {
      * way to it silent, and each move resends all requests, so these moves are paced.
      */
     private boolean isBetterWay(NodeConnection other, NodeConnection current) {
-        if (other.offer().term() != 0 && other.offer().term() < current.offer().term()) {
+        if (other.offer().term() < current.offer().term()) {
             return false;
         }
         boolean isBetter =
@@ -333,7 +362,7 @@ public final class LeaderLink {
                         .noneMatch(
                                 other ->
                                         !other.isLate()
-                                                && (other.offer().mayServe() || !needsService))) {
+                                                && (other.offer().serves() || !needsService))) {
             dialer.search(current);
         }
     }
@@ -345,11 +374,9 @@ public final class LeaderLink {
         if (isCalm) {
             pool.closeDuplicatesOf(current);
         }
-        if (current.offer().serves()) {
-            pool.trim(current, wantsSpare || !isCalm);
-            if (!alarm.isLagging()) {
-                dialer.improve(current, wantsSpare);
-            }
+        pool.trim(current, wantsSpare || !isCalm);
+        if (!alarm.isLagging()) {
+            dialer.improve(current, wantsSpare);
         }
     }
 
@@ -387,9 +414,11 @@ public final class LeaderLink {
                 // The connection may merely have been reset.
                 endpoints.prefer(connection.address);
             }
-            if (connection.isReady()
-                    && alarm.nowNanos() - connection.openedNanos > NodeConnection.DEAD_NANOS) {
+            if (connection.isReady() && alarm.nowNanos() - connection.openedNanos > DEAD_NANOS) {
                 dialer.restartBackground();
+            }
+            if (used == null && connection.isReady() && pool.others(null).findAny().isEmpty()) {
+                dialer.lostSpare();
             }
             lose(connection, reason);
             review();

@@ -12,6 +12,8 @@ import io.netty.util.NetUtil;
 import io.raftlock.client.internal.base.ClientLog;
 import io.raftlock.client.internal.base.ClientThreads;
 import io.raftlock.connection.FrameChannel;
+import io.raftlock.io.HostPort;
+import io.raftlock.io.NameLookups;
 import io.raftlock.tls.Reloaded;
 import io.raftlock.tls.TlsClient;
 
@@ -58,7 +60,7 @@ public final class NettyTransport implements Transport {
     private final NettyLoop loop;
     private final Bootstrap bootstrap;
     private final ExecutorService backgroundExecutor;
-    private final EndpointResolver.NameService nameService;
+    private final NameLookups.Service nameService;
     private EndpointResolver resolver;
     private final @Nullable Reloaded<TlsClient> tls;
 
@@ -80,7 +82,7 @@ public final class NettyTransport implements Transport {
             NettyLoop loop,
             String threadName,
             @Nullable Reloaded<TlsClient> tls,
-            EndpointResolver.NameService nameService,
+            NameLookups.Service nameService,
             ChannelFactory<? extends SocketChannel> sockets) {
         this.loop = loop;
         this.tls = tls;
@@ -113,7 +115,7 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
-    public Connection connect(Address address, Listener listener) {
+    public Connection connect(HostPort address, Listener listener) {
         if (tls != null) {
             // Changed TLS files are reloaded in the background, so that a slow disk cannot block
             // the loop. This connection may therefore still use the old files.
@@ -121,9 +123,10 @@ public final class NettyTransport implements Transport {
             boolean unused = ClientThreads.tryExecute(RELOADS, reloadIfChanged);
         }
         NettyConnection connection = new NettyConnection(listener, address);
-        byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(address.host());
+        byte[] ipLiteral =
+                NetUtil.createByteArrayFromIpAddressString(address.hostWithoutBrackets());
         if (ipLiteral == null) {
-            resolver.resolve(address.host(), connection::onResolved);
+            resolver.resolve(address.hostWithoutBrackets(), connection::onResolved);
         } else {
             connection.connect(List.of(ipAddress(ipLiteral)));
         }
@@ -147,11 +150,11 @@ public final class NettyTransport implements Transport {
 
     /** One TCP connection to a node. Owned by the loop. */
     private final class NettyConnection extends FrameChannel implements Connection {
-        private final Address node;
+        private final HostPort node;
         private final Transport.Listener owner;
         private @Nullable Channel socket;
 
-        NettyConnection(Transport.Listener listener, Address node) {
+        NettyConnection(Transport.Listener listener, HostPort node) {
             super(loop.thread(), listener);
             owner = listener;
             this.node = node;
@@ -191,7 +194,7 @@ public final class NettyTransport implements Transport {
 
         void connect(List<InetAddress> addresses) {
             if (addresses.isEmpty()) {
-                fail(new UnknownHostException(node.host()));
+                fail(new UnknownHostException(node.hostWithoutBrackets()));
             } else if (!isClosed()) {
                 InetAddress address = addresses.get(0);
                 List<InetAddress> remainingAddresses = addresses.subList(1, addresses.size());
@@ -212,7 +215,7 @@ public final class NettyTransport implements Transport {
                         tls.get()
                                 .handler(
                                         channel.alloc(),
-                                        node.host(),
+                                        node.hostWithoutBrackets(),
                                         node.port(),
                                         NettyTransport::runHandshakeTask,
                                         HANDSHAKE_TIMEOUT);

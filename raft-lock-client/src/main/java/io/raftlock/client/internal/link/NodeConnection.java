@@ -1,14 +1,16 @@
 package io.raftlock.client.internal.link;
 
-import io.raftlock.client.internal.base.Loop;
 import io.raftlock.connection.ClusterGate;
 import io.raftlock.connection.Conversation;
 import io.raftlock.connection.FailureText;
 import io.raftlock.connection.Handshake;
 import io.raftlock.connection.IdentifiedNode;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.ClientAddresses;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
 import io.raftlock.protocol.ResponseFrame;
@@ -34,28 +36,21 @@ final class NodeConnection implements Transport.Listener {
     /** The leader delays a try for a cached lock by up to a second, while it recalls the lock. */
     private static final long TRY_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
-    /** After this long, an answer could no longer save a lease of the default length. */
-    static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    final Address address;
+    final HostPort address;
     final long openedNanos;
 
     private final Context context;
     private final Alarm alarm;
-    private final Conversation<Call> conversation;
+    private final Conversation<Call> conversation = new Conversation<>();
     private final Handshake handshake;
-    private Transport.Connection socket;
+    private final Transport.Connection socket;
     private String nodeId = "";
-    private @Nullable Address advertisedAddress;
+    private @Nullable HostPort advertisedAddress;
     private boolean isConnected;
     private boolean isReady;
     private boolean isClosed;
 
-    private Offer offer = Offer.UNTRIED;
-    private long offeredNanos;
-
-    /** Whether the node reports its routes. An older one reveals less, and only when asked. */
-    private boolean hasRoutes;
+    private Offer offer = Offer.NONE;
 
     /** Rises each time that the link leaves this connection, which makes its requests obsolete. */
     private int turn;
@@ -82,7 +77,9 @@ final class NodeConnection implements Transport.Listener {
         HANDSHAKE,
         PING,
         KEEP_ALIVE,
-        REQUEST
+        REQUEST,
+        /** A request that is not safe to repeat, so its answer is awaited even after a move. */
+        ONCE
     }
 
     private record Call(
@@ -90,12 +87,11 @@ final class NodeConnection implements Transport.Listener {
 
     /** What the connections of one link share. */
     record Context(
-            Loop loop,
             Alarm alarm,
             Transport transport,
             Endpoints endpoints,
             LeaderLink.Settings settings,
-            ClusterGate<Address> gate,
+            ClusterGate gate,
             Owner owner) {}
 
     /** Receives the events of connections. */
@@ -116,16 +112,14 @@ final class NodeConnection implements Transport.Listener {
     }
 
     /** Starts to connect. */
-    NodeConnection(Context context, Address address) {
+    NodeConnection(Context context, HostPort address) {
         this.context = context;
         this.address = address;
         alarm = context.alarm();
-        Request.Hello hello = context.settings().hello();
-        conversation = new Conversation<>(hello);
-        handshake = new Handshake(hello, new HandshakeOwner(), context.gate().vouchedIdAt(address));
+        handshake = new Handshake(context.settings().login(), new HandshakeOwner());
         openedNanos = alarm.nowNanos();
         quietSinceNanos = openedNanos;
-        pingedNanos = openedNanos - DEAD_NANOS;
+        pingedNanos = openedNanos - LeaderLink.DEAD_NANOS;
         triedNanos = pingedNanos;
         answeredPingNanos = openedNanos;
         socket = context.transport().connect(address, this);
@@ -143,7 +137,7 @@ final class NodeConnection implements Transport.Listener {
         return nodeId.equals(other.nodeId);
     }
 
-    boolean leadsTo(Address target) {
+    boolean leadsTo(HostPort target) {
         return target.equals(address) || target.equals(advertisedAddress);
     }
 
@@ -153,10 +147,7 @@ final class NodeConnection implements Transport.Listener {
 
     /** Whether this node knows of a later leader than the one that the other connection uses. */
     boolean supersedes(NodeConnection other) {
-        if (offer.term() != 0 && other.offer.term() != 0) {
-            return offer.term() > other.offer.term();
-        }
-        return !isSameNodeAs(other) && offeredNanos - other.quietSinceNanos > 0;
+        return offer.term() > other.offer.term();
     }
 
     /** Whether the node has answered a ping or a handshake that began at this time or later. */
@@ -183,7 +174,7 @@ final class NodeConnection implements Transport.Listener {
     }
 
     boolean isDead() {
-        return isQuietFor(DEAD_NANOS);
+        return isQuietFor(context.settings().deadNanos());
     }
 
     private boolean isQuietFor(long nanos) {
@@ -213,50 +204,44 @@ final class NodeConnection implements Transport.Listener {
     }
 
     void send(Request request, LeaderLink.ResponseHandler handler) {
-        send(
-                request instanceof Request.KeepAlive ? Purpose.KEEP_ALIVE : Purpose.REQUEST,
-                request,
-                handler);
+        Purpose purpose = request.isSafeToRepeat() ? Purpose.REQUEST : Purpose.ONCE;
+        send(request instanceof Request.KeepAlive ? Purpose.KEEP_ALIVE : purpose, request, handler);
     }
 
-    private void send(Purpose purpose, Request original, LeaderLink.ResponseHandler handler) {
-        Request request = OlderNodes.adapt(conversation, original);
+    private void send(Purpose purpose, Request request, LeaderLink.ResponseHandler handler) {
         long now = alarm.nowNanos();
-        if (!conversation.understands(request)) {
-            context.loop().execute(() -> handler.answered(Conversation.TOO_OLD, now));
-            return;
-        }
         if (awaitedCalls++ == 0) {
             quietSinceNanos = now;
             alarm.ringBy(now + lateNanos());
         }
-        Request plain =
-                request instanceof Request.AcquireWithExtras more ? more.acquire() : request;
-        if (plain instanceof Request.Acquire acquire && !acquire.queue()) {
+        if (request instanceof Request.Acquire acquire && !acquire.queue()) {
             triedNanos = now;
         }
         long callId = conversation.begin(new Call(purpose, handler, now, turn));
-        socket.send(OlderNodes.frame(conversation, callId, request, membersVersion));
+        boolean asksForMembers =
+                request instanceof Request.KeepAlive
+                        || request instanceof Request.Describe
+                        || request instanceof Request.DescribeCaller;
+        socket.send(
+                new RequestFrame(
+                        ProtocolLimits.DEFAULT_GROUP,
+                        callId,
+                        request,
+                        asksForMembers ? membersVersion : RequestFrame.NOT_ASKED,
+                        0));
     }
 
     /** Prepares the node for the link's requests, which may follow at once. */
     void use(long move) {
-        if (hasRoutes) {
-            send(new Request.Relay(offer.term(), move), (response, sentNanos) -> {});
-        }
+        send(new Request.Relay(offer.term(), move), (response, sentNanos) -> {});
     }
 
     /** Asks the node for its offer, unless it has been asked within the interval. */
     void pingEvery(long intervalNanos) {
-        if (!isPinging
-                && (offer.kind() == Offer.Kind.UNTRIED
-                        || alarm.hasPassed(pingedNanos + intervalNanos))) {
+        if (!isPinging && alarm.hasPassed(pingedNanos + intervalNanos)) {
             isPinging = true;
             pingedNanos = alarm.nowNanos();
-            send(
-                    Purpose.PING,
-                    hasRoutes ? new Request.StandBy() : LeaderLink.PING,
-                    (response, sentNanos) -> {});
+            send(Purpose.PING, new Request.StandBy(), (response, sentNanos) -> {});
         }
     }
 
@@ -277,7 +262,8 @@ final class NodeConnection implements Transport.Listener {
                 .removeIf(
                         call ->
                                 call.purpose == Purpose.REQUEST
-                                        || (isObsolete(call) && now - call.sentNanos > DEAD_NANOS));
+                                        || (isObsolete(call)
+                                                && now - call.sentNanos > LeaderLink.DEAD_NANOS));
         awaitedCalls = (int) conversation.unanswered().stream().filter(c -> !isObsolete(c)).count();
     }
 
@@ -327,10 +313,10 @@ final class NodeConnection implements Transport.Listener {
             return;
         }
         awaitedCalls--;
-        if (call.purpose != Purpose.REQUEST) {
+        if (call.purpose != Purpose.REQUEST && call.purpose != Purpose.ONCE) {
             roundTripNanos = quietSinceNanos - call.sentNanos;
         }
-        if (call.purpose == Purpose.HANDSHAKE || (call.purpose == Purpose.PING && hasRoutes)) {
+        if (call.purpose == Purpose.HANDSHAKE || call.purpose == Purpose.PING) {
             // The node has answered by itself, so a slow leader does not count.
             context.endpoints()
                     .measured(Math.min(roundTripNanos, context.settings().silenceNanos()));
@@ -339,7 +325,9 @@ final class NodeConnection implements Transport.Listener {
             isPinging = false;
             answeredPingNanos = call.sentNanos;
         }
-        if (call.purpose == Purpose.HANDSHAKE || acceptsAnswer(call, frame)) {
+        if (call.purpose == Purpose.HANDSHAKE
+                || call.purpose == Purpose.ONCE
+                || acceptsAnswer(call, frame)) {
             call.handler.answered(response, call.sentNanos);
         }
     }
@@ -348,17 +336,14 @@ final class NodeConnection implements Transport.Listener {
     private boolean acceptsAnswer(Call call, ResponseFrame frame) {
         Response response = frame.response();
         if (response instanceof Response.NotLeader notLeader) {
-            withdraw(Address.parseReported(notLeader.leaderAddress()).orElse(null));
+            withdraw(notLeader.leaderAddress());
             return false;
         }
         learnMembers(frame.members());
         if (response instanceof Response.Route route) {
             routeReported(route);
-        } else if (call.purpose == Purpose.PING
-                && (hasRoutes || response instanceof Response.Unknown)) {
-            withdraw(null);
-        } else if (call.purpose == Purpose.PING || offer.kind() == Offer.Kind.UNTRIED) {
-            setOffer(Offer.LEADS);
+        } else if (call.purpose == Purpose.PING) {
+            withdraw("");
         }
         isDoubted &= response instanceof Response.Unknown || response instanceof Response.Refused;
         return true;
@@ -367,9 +352,9 @@ final class NodeConnection implements Transport.Listener {
     private void learnMembers(@Nullable ClientAddresses members) {
         if (members != null) {
             membersVersion = members.version();
-            List<Address> addresses =
+            List<HostPort> addresses =
                     members.addresses().stream()
-                            .flatMap(text -> Address.parseReported(text).stream())
+                            .flatMap(text -> HostPort.tryParse(text).stream())
                             .toList();
             context.endpoints().learnMembers(addresses, address);
             context.settings().cluster().recordMembers(addresses.size());
@@ -378,29 +363,15 @@ final class NodeConnection implements Transport.Listener {
     }
 
     private void pushed(Response response) {
-        if (!(response instanceof Response.NotLeader notLeader)) {
-            context.owner().pushed(this, response);
-            return;
-        }
-        Address leader = Address.parseReported(notLeader.leaderAddress()).orElse(null);
-        if (hasRoutes) {
+        if (response instanceof Response.NotLeader notLeader) {
             // A route follows, if there is one.
-            withdraw(leader);
-            return;
-        }
-        if (leader != null && leadsTo(leader)) {
-            setOffer(Offer.LEADS);
-            return;
-        }
-        withdraw(leader);
-        if (leader != null && advertisedAddress == null && context.endpoints().isFront(address)) {
-            // The new leader may be this very node.
-            setOffer(new Offer(Offer.Kind.UNTRIED, 0, leader));
+            withdraw(notLeader.leaderAddress());
+        } else {
+            context.owner().pushed(this, response);
         }
     }
 
     private void routeReported(Response.Route route) {
-        hasRoutes = true;
         Offer previous = offer;
         Offer next = Offer.of(route);
         if (!next.equals(previous)) {
@@ -411,15 +382,14 @@ final class NodeConnection implements Transport.Listener {
         }
     }
 
-    private void withdraw(@Nullable Address leader) {
-        Address named = leader == null && hasRoutes ? offer.leader() : leader;
+    private void withdraw(String leaderAddress) {
+        HostPort named = HostPort.tryParse(leaderAddress).orElse(offer.leader());
         setOffer(new Offer(Offer.Kind.NOTHING, offer.term(), named));
         context.owner().withdrew(this);
     }
 
     private void setOffer(Offer next) {
         offer = next;
-        offeredNanos = quietSinceNanos;
         if (isReady) {
             context.endpoints().offered(address, next);
         }
@@ -438,8 +408,15 @@ final class NodeConnection implements Transport.Listener {
     /** Closes the connection without telling the owner. */
     void close() {
         isClosed = true;
+        List<Call> lost = List.copyOf(conversation.unanswered());
         conversation.unanswered().clear();
         socket.close();
+        for (Call call : lost) {
+            if (call.purpose == Purpose.ONCE) {
+                call.handler.answered(
+                        new Response.Unknown("no answer from " + address), call.sentNanos);
+            }
+        }
     }
 
     /** Runs the handshake on this connection, and has the gate judge the node. */
@@ -457,19 +434,9 @@ final class NodeConnection implements Transport.Listener {
         }
 
         @Override
-        public void reconnect() {
-            context.gate().vouchFor(address, Objects.requireNonNull(node));
-            socket.close();
-            isConnected = false;
-            quietSinceNanos = alarm.nowNanos();
-            alarm.ringBy(quietSinceNanos + lateNanos());
-            socket = context.transport().connect(address, NodeConnection.this);
-        }
-
-        @Override
         public void identified(IdentifiedNode identifiedNode) {
             node = identifiedNode;
-            advertisedAddress = Address.parseReported(node.cluster().address()).orElse(null);
+            advertisedAddress = HostPort.tryParse(node.cluster().address()).orElse(null);
             context.gate()
                     .judge(
                             address,
@@ -495,7 +462,7 @@ final class NodeConnection implements Transport.Listener {
                 fail(FailureText.of(refused));
                 context.owner().denied(refused);
             } else {
-                fail("does not accept this client: " + FailureText.of(greeting));
+                fail(FailureText.ofRefusedHello(greeting));
             }
         }
 

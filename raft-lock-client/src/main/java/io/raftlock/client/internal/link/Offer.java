@@ -1,5 +1,6 @@
 package io.raftlock.client.internal.link;
 
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
@@ -7,19 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node has last said that it can do for this client.
  *
- * @param term the leader's term, or 0 if the node is too old to report it
+ * @param term the leader's term
  * @param leader the leader's advertised address, or null if the node has named none
  */
-record Offer(Kind kind, long term, @Nullable Address leader) {
-    static final Offer UNTRIED = new Offer(Kind.UNTRIED, 0, null);
-    static final Offer LEADS = new Offer(Kind.LEADS, 0, null);
+record Offer(Kind kind, long term, @Nullable HostPort leader) {
+    static final Offer NONE = new Offer(Kind.NOTHING, 0, null);
 
     /** In the order of preference. */
     enum Kind {
         LEADS,
         RELAYS,
-        /** An older node, which reveals whether it leads only by answering a request. */
-        UNTRIED,
         NOTHING
     }
 
@@ -28,14 +26,10 @@ record Offer(Kind kind, long term, @Nullable Address leader) {
         return new Offer(
                 route.leads() ? Kind.LEADS : unlessLeading,
                 route.term(),
-                Address.parseReported(route.leaderAddress()).orElse(null));
-    }
-
-    boolean mayServe() {
-        return kind != Kind.NOTHING;
+                HostPort.tryParse(route.leaderAddress()).orElse(null));
     }
 
     boolean serves() {
-        return kind == Kind.LEADS || kind == Kind.RELAYS;
+        return kind != Kind.NOTHING;
     }
 }

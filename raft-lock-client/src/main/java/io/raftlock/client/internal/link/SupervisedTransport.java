@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.client.internal.base.SupervisedLoop;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.ResponseFrame;
 
@@ -26,7 +27,7 @@ public final class SupervisedTransport implements Transport {
     }
 
     @Override
-    public Connection connect(Address address, Listener listener) {
+    public Connection connect(HostPort address, Listener listener) {
         SupervisedConnection connection = new SupervisedConnection(listener);
         if (!generation.hasFailed()) {
             openConnections.add(connection);

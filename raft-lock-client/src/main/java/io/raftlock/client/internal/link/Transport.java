@@ -1,13 +1,16 @@
 package io.raftlock.client.internal.link;
 
 import io.raftlock.connection.FrameChannel;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.RequestFrame;
+
+import org.jspecify.annotations.Nullable;
 
 /** Opens connections to nodes. All calls and events are on the client's loop. */
 public interface Transport {
 
     /** Starts to connect. The listener is never called before this method returns. */
-    Connection connect(Address address, Listener listener);
+    Connection connect(HostPort address, Listener listener);
 
     /** Discards all work in progress after an internal failure of the client. */
     default void reset() {}
@@ -23,6 +26,11 @@ public interface Transport {
         /** Closes the connection after a failure of the client, even if the I/O thread has died. */
         default void abort() {
             close();
+        }
+
+        /** Returns the exception that closed the connection, if one did. */
+        default @Nullable Throwable failure() {
+            return null;
         }
 
         /** Whether the client has presented a certificate to the node. */

@@ -41,26 +41,13 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     @Override
     public int countDown(int amount) {
         requirePositive(amount);
-        return sendCountDown(amount);
+        return sendCountDown(amount, 0);
     }
 
     @Override
     public int countDown(int amount, Duration lifetime) {
         requirePositive(amount);
-        long lifetimeMillis = Durations.lifetimeMillis(lifetime);
-        Response response =
-                commands.runWithLifetime(
-                        lockName,
-                        (session, requestNumber, answeredUpTo) ->
-                                new Request.CountDownWithLifetime(
-                                        session,
-                                        requestNumber,
-                                        answeredUpTo,
-                                        lockName,
-                                        count,
-                                        amount,
-                                        lifetimeMillis));
-        return ((Response.Counted) response).remaining();
+        return sendCountDown(amount, Durations.lifetimeMillis(lifetime));
     }
 
     private static void requirePositive(int amount) {
@@ -77,14 +64,14 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public int remaining() {
-        return sendCountDown(0);
+        return sendCountDown(0, 0);
     }
 
     /**
      * Counts the latch down, and returns the remaining count. An amount of 0 subtracts nothing, and
      * is used to read the count.
      */
-    private int sendCountDown(int amount) {
+    private int sendCountDown(int amount, long lifetimeMillis) {
         Response response =
                 commands.run(
                         lockName,
@@ -95,7 +82,8 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
                                         answeredUpTo,
                                         lockName,
                                         count,
-                                        amount));
+                                        amount,
+                                        lifetimeMillis));
         return ((Response.Counted) response).remaining();
     }
 

@@ -47,6 +47,15 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     @Override
     public void resize(int newPermits) {
+        sendResize(newPermits, 0);
+    }
+
+    @Override
+    public void resize(int newPermits, Duration lifetime) {
+        sendResize(newPermits, Durations.lifetimeMillis(lifetime));
+    }
+
+    private void sendResize(int newPermits, long lifetimeMillis) {
         checkPermits(newPermits);
         Response unused =
                 calls.commands()
@@ -54,23 +63,6 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
                                 lockName,
                                 (session, requestNumber, answeredUpTo) ->
                                         new Request.ResizeSemaphore(
-                                                session,
-                                                requestNumber,
-                                                answeredUpTo,
-                                                lockName,
-                                                newPermits));
-    }
-
-    @Override
-    public void resize(int newPermits, Duration lifetime) {
-        checkPermits(newPermits);
-        long lifetimeMillis = Durations.lifetimeMillis(lifetime);
-        Response unused =
-                calls.commands()
-                        .runWithLifetime(
-                                lockName,
-                                (session, requestNumber, answeredUpTo) ->
-                                        new Request.ResizeWithLifetime(
                                                 session,
                                                 requestNumber,
                                                 answeredUpTo,

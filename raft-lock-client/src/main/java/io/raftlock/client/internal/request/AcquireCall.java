@@ -537,7 +537,6 @@ public final class AcquireCall extends NumberedRequest {
                 enclosingHold == null || enclosingHold.hasEnded()
                         ? options().extras
                         : options().extras.with(ExtraTerm.NESTED_IN, enclosingHold.number());
-        return extras.addTo(
-                new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock));
+        return new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock, extras);
     }
 }

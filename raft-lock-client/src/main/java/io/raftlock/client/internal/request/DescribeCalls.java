@@ -89,14 +89,10 @@ public final class DescribeCalls {
 
     /** Returns a query that only checks that there is a leader with a majority. */
     public static DescribeCall<Response> ping(CallPromise<Optional<Response>> promise) {
-        // A node of the first protocol version answers with the state of a lock.
         return new DescribeCall<>(
                 null,
-                LeaderLink.PING,
-                response ->
-                        response instanceof Response.Users || response instanceof Response.LockHeld
-                                ? response
-                                : null,
+                new Request.DescribeCaller(""),
+                response -> response instanceof Response.Users ? response : null,
                 promise);
     }
 

@@ -3,6 +3,7 @@ package io.raftlock.client.internal.request;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.link.LeaderLink;
+import io.raftlock.connection.RequestWindow;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -26,7 +28,8 @@ import java.util.stream.Stream;
  * <p>The cluster keeps each answer until the client acknowledges it, and limits how many it keeps.
  * The request numbers in flight are therefore limited to a sliding window, with one <i>slot</i> per
  * number. Acquires may fill only part of the window, which leaves room for all other requests.
- * Requests other than acquires are called <i>urgent</i>, and are sent first.
+ * Requests other than acquires are called <i>urgent</i>, and are sent first. A {@link
+ * RequestWindow} limits the bytes in flight.
  */
 public final class RequestSender {
     private static final int SLOTS = ProtocolLimits.MAX_UNANSWERED_REQUESTS;
@@ -53,6 +56,11 @@ public final class RequestSender {
 
     /** All other requests that have not been sent, such as releases and cancels. */
     private final ArrayDeque<NumberedRequest> unsentUrgent = new ArrayDeque<>();
+
+    /** Numbered requests that wait for room in the window, in order. */
+    private final Set<NumberedRequest> heldBack = new LinkedHashSet<>();
+
+    private RequestWindow window;
 
     private final ReleasePacing pacing = new ReleasePacing();
 
@@ -92,6 +100,7 @@ public final class RequestSender {
         this.random = random;
         lastNumber = lastUsedNumber;
         answeredUpTo = lastUsedNumber;
+        window = link.newWindow();
     }
 
     /** Returns the highest number that was used so far. */
@@ -103,6 +112,8 @@ public final class RequestSender {
     public void attached(SessionId sessionId) {
         session = sessionId;
         attachCount++;
+        window = link.newWindow();
+        heldBack.clear();
         unanswered().forEach(this::send);
         flushUnsent();
     }
@@ -128,7 +139,7 @@ public final class RequestSender {
         if (pacing.awaitsAcquire()) {
             pacing.recordAcquire(loop.nanoTime());
         }
-        if (unsentUrgent.isEmpty() && unsentAcquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
+        if (unsentUrgent.isEmpty() && unsentAcquires.isEmpty() && hasRoomForAcquire()) {
             sendFirst(call);
         } else {
             unsentAcquires.add(call);
@@ -288,11 +299,26 @@ public final class RequestSender {
         while (!unsentUrgent.isEmpty() && hasRoom(MAX_IN_FLIGHT)) {
             sendFirst(unsentUrgent.remove());
         }
-        while (!unsentAcquires.isEmpty() && hasRoom(MAX_ACQUIRES_IN_FLIGHT)) {
-            AcquireCall first = unsentAcquires.iterator().next();
-            unsentAcquires.remove(first);
-            sendFirst(first);
+        sendWaiting();
+    }
+
+    private void sendWaiting() {
+        while (!heldBack.isEmpty() && session != null && window.hasRoom()) {
+            transmit(removeFirst(heldBack), session);
         }
+        while (!unsentAcquires.isEmpty() && hasRoomForAcquire()) {
+            sendFirst(removeFirst(unsentAcquires));
+        }
+    }
+
+    private static <T> T removeFirst(Set<T> requests) {
+        T first = requests.iterator().next();
+        requests.remove(first);
+        return first;
+    }
+
+    private boolean hasRoomForAcquire() {
+        return hasRoom(MAX_ACQUIRES_IN_FLIGHT) && heldBack.isEmpty() && window.hasRoom();
     }
 
     private boolean hasRoom(int limit) {
@@ -308,15 +334,32 @@ public final class RequestSender {
     }
 
     private void send(NumberedRequest request) {
-        if (session != null && !request.isAnswered() && !request.isSuperseded()) {
-            request.countSend(loop.nanoTime());
-            scheduleOverdueCheck();
-            try {
-                link.send(request.toRequest(session, answeredUpTo), request);
-            } catch (RuntimeException thrown) {
-                // Fail only this request, so that the remaining ones are still sent.
-                request.failWithInternalError(thrown);
-            }
+        if (session != null && heldBack.isEmpty() && window.hasRoom()) {
+            transmit(request, session);
+        } else {
+            heldBack.add(request);
+        }
+    }
+
+    private void transmit(NumberedRequest request, SessionId sessionId) {
+        if (request != find(request.number()) || request.isSuperseded()) {
+            return;
+        }
+        request.countSend(loop.nanoTime());
+        scheduleOverdueCheck();
+        try {
+            Request message = request.toRequest(sessionId, answeredUpTo);
+            LongConsumer inWindow = window.send(message, request.lastSentNanos());
+            link.send(
+                    message,
+                    (response, sentNanos) -> {
+                        inWindow.accept(loop.nanoTime());
+                        request.answered(response, sentNanos);
+                        sendWaiting();
+                    });
+        } catch (RuntimeException thrown) {
+            // Fail only this request, so that the remaining ones are still sent.
+            request.failWithInternalError(thrown);
         }
     }
 

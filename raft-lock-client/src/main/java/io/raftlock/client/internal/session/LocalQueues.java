@@ -1,7 +1,5 @@
 package io.raftlock.client.internal.session;
 
-import io.raftlock.client.LockRefusedException;
-import io.raftlock.client.RefusalCode;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.hold.CachedLock;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The queues in which a session's callers wait for a <i>hand-off</i>, which passes a cached lock
@@ -35,17 +32,11 @@ final class LocalQueues {
     /** The first owner number for proxies, above any that threads and grants will be assigned. */
     private static final long FIRST_PROXY_OWNER = 1L << 52;
 
-    /**
-     * How long callers bypass the local queues after a cluster has refused a proxy as unsupported.
-     */
-    private static final long INCOMPATIBLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final Loop loop;
     private final ClientSession session;
     private final LockCache cache;
     private final Map<LockName, Queue> queues = new LinkedHashMap<>();
     private long nextProxyOwner = FIRST_PROXY_OWNER;
-    private long pausedUntilNanos;
 
     /** The callers that wait for one lock; there is at least one. */
     private static final class Queue {
@@ -83,14 +74,11 @@ final class LocalQueues {
         this.loop = loop;
         this.session = session;
         this.cache = cache;
-        pausedUntilNanos = loop.nanoTime();
     }
 
     /** Queues the call locally. Returns false if it must be sent to the cluster instead. */
     boolean tryEnqueue(AcquireCall call) {
-        if (!call.spec().handOff().isEnabled()
-                || !call.mayQueue()
-                || loop.nanoTime() - pausedUntilNanos < 0) {
+        if (!call.spec().handOff().isEnabled() || !call.mayQueue()) {
             return false;
         }
         Queue queue = queues.computeIfAbsent(call.name(), name -> new Queue(call));
@@ -226,8 +214,7 @@ final class LocalQueues {
      * cluster itself.
      */
     private void onProxySettled(Queue queue) {
-        Optional<Hold> hold =
-                queue.proxy == null ? Optional.empty() : handleProxyResult(queue.proxy);
+        Optional<Hold> hold = queue.proxy == null ? Optional.empty() : holdOf(queue.proxy);
         queue.proxy = null;
         if (hold.isPresent()) {
             deliver(queue, hold.get());
@@ -242,18 +229,10 @@ final class LocalQueues {
         }
     }
 
-    /**
-     * Returns the proxy's hold, if any. Suspends local queueing if the cluster does not support
-     * proxies.
-     */
-    private Optional<Hold> handleProxyResult(AcquireCall proxy) {
+    private static Optional<Hold> holdOf(AcquireCall proxy) {
         try {
             return proxy.promise().get();
-        } catch (RuntimeException failure) {
-            if (failure instanceof LockRefusedException refused
-                    && refused.code() == RefusalCode.INCOMPATIBLE) {
-                pausedUntilNanos = loop.nanoTime() + INCOMPATIBLE_PAUSE_NANOS;
-            }
+        } catch (RuntimeException refusal) {
             return Optional.empty();
         }
     }

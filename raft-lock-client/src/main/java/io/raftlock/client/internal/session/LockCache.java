@@ -186,10 +186,6 @@ public final class LockCache implements CachedLock.Owner {
         }
     }
 
-    boolean isEmpty() {
-        return byNumber.isEmpty();
-    }
-
     private void resumeWaiters(LockName name) {
         queues.advance(name);
         List<AcquireCall> calls =

@@ -1,8 +1,6 @@
 package io.raftlock.client.internal.session;
 
 import io.raftlock.client.LockDetails;
-import io.raftlock.client.LockInfo;
-import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LockUser;
 import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.ClientLog;
@@ -69,9 +67,7 @@ final class LongWaits {
         private final SessionId session;
 
         private final CallPromise<Optional<LockDetails>> details =
-                CallPromise.withCallback(() -> runAndLogFailure(this::onDetails));
-        private final CallPromise<Optional<LockInfo>> holder =
-                CallPromise.withCallback(() -> runAndLogFailure(this::onHolder));
+                CallPromise.withCallback(this::onDetails);
 
         /**
          * Creates the pending warning for a call.
@@ -88,14 +84,6 @@ final class LongWaits {
             describeCalls.start(DescribeCalls.details(call.name(), details));
         }
 
-        private void runAndLogFailure(Runnable step) {
-            try {
-                step.run();
-            } catch (RuntimeException failure) {
-                LOG.debug("could not ask for the holder of \"{}\"", call.name(), failure);
-            }
-        }
-
         private void onDetails() {
             try {
                 details.get()
@@ -105,14 +93,9 @@ final class LongWaits {
                                                 describePosition(lock)
                                                         + "; "
                                                         + describeHolders(lock)));
-            } catch (LockRefusedException unsupportedQuery) {
-                // Older clusters do not support the details query, so ask only for the holder.
-                describeCalls.start(DescribeCalls.holder(call.name(), holder));
+            } catch (RuntimeException failure) {
+                LOG.debug("could not ask for the holder of \"{}\"", call.name(), failure);
             }
-        }
-
-        private void onHolder() {
-            holder.get().ifPresent(lock -> warn("; held by " + describeClient(lock)));
         }
 
         private void warn(String suffix) {
@@ -164,29 +147,17 @@ final class LongWaits {
         }
 
         private String describeClient(LockUser user) {
-            return user.session()
-                    .map(
-                            holderSession ->
-                                    describeClient(
-                                            holderSession,
-                                            user.clientName(),
-                                            user.clientHost(),
-                                            user.clientPid()))
-                    .orElse("nobody: its minHold is not over, or it was detached");
-        }
-
-        private String describeClient(LockInfo lock) {
-            return describeClient(
-                    lock.session(), lock.clientName(), lock.clientHost(), lock.clientPid());
-        }
-
-        private String describeClient(SessionId holderSession, String name, String host, long pid) {
+            if (user.session().isEmpty()) {
+                return "nobody: its minHold is not over, or it was detached";
+            }
             return "%s on %s, pid %d%s"
                     .formatted(
-                            name.isEmpty() ? "a client" : "\"" + name + "\"",
-                            host,
-                            pid,
-                            holderSession.equals(session) ? " (this client)" : "");
+                            user.clientName().isEmpty()
+                                    ? "a client"
+                                    : "\"" + user.clientName() + "\"",
+                            user.clientHost(),
+                            user.clientPid(),
+                            user.session().get().equals(session) ? " (this client)" : "");
         }
     }
 }

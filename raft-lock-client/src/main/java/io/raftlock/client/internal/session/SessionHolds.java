@@ -172,6 +172,11 @@ final class SessionHolds {
                     recall.reason(),
                     callbacks);
         }
+        if (recall.graceMillis() == Response.Recall.AT_ONCE && hold.cached() == null) {
+            // The cluster may be waiting for a whole TTL, unless it learns that the holder has
+            // heard.
+            releaseAfterStopTime(hold);
+        }
     }
 
     /**
@@ -181,11 +186,15 @@ final class SessionHolds {
     void onRevocationGraceEnded(Hold hold) {
         CachedLock cached = hold.cached();
         if (cached != null) {
-            Loop.Timer unused =
-                    loop.schedule(
-                            () -> session.release(ReleaseCall.unawaited(cached.granted())),
-                            TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
+            releaseAfterStopTime(cached.granted());
         }
+    }
+
+    private void releaseAfterStopTime(Hold hold) {
+        Loop.Timer unused =
+                loop.schedule(
+                        () -> session.release(ReleaseCall.unawaited(hold)),
+                        TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
     }
 
     /**

@@ -18,8 +18,6 @@ import io.raftlock.client.internal.request.CommandCall;
 import io.raftlock.client.internal.request.DescribeCalls;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.connection.FailureText;
-import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
@@ -112,9 +110,6 @@ public final class SessionKeeper
         ClientSettings settings = context.settings();
         Platform platform = context.platform();
         long silenceTimeoutNanos = silenceTimeoutNanos(settings.sessionTtl());
-        Request.Hello hello =
-                new Request.Hello(
-                        ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION, settings.login());
         this.context = context;
         this.owner = owner;
         loop = context.loop();
@@ -135,9 +130,10 @@ public final class SessionKeeper
                         context.endpoints(),
                         platform.random(),
                         new LeaderLink.Settings(
-                                hello,
+                                settings.login(),
                                 silenceTimeoutNanos,
                                 KeepAlives.periodNanosFor(settings.sessionTtl().toNanos()),
+                                LeaderLink.DEAD_NANOS,
                                 context.cluster()),
                         this);
         opener = new SessionOpener(context, link, this);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.connection.ClusterGate;
 import io.raftlock.connection.ClusterPin;
-import io.raftlock.protocol.Request;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterIdentity;
@@ -25,8 +25,8 @@ class ConnectionPoolTest {
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final int PROTOCOL = 6;
     private static final int MAX_CLOCK_READINGS = 200;
-    private static final List<Address> NODES =
-            Stream.of("a", "b", "c", "d", "e").map(host -> new Address(host, 7401)).toList();
+    private static final List<HostPort> NODES =
+            Stream.of("a", "b", "c", "d", "e").map(host -> new HostPort(host, 7401)).toList();
 
     private final TickingLoop loop = new TickingLoop();
     private long lastCallId;
@@ -63,21 +63,21 @@ class ConnectionPoolTest {
         Bystander bystander = new Bystander();
         return new ConnectionPool(
                 new NodeConnection.Context(
-                        loop,
                         new Alarm(loop, () -> {}),
                         transport,
                         endpoints,
                         new LeaderLink.Settings(
-                                new Request.Hello(1, PROTOCOL),
+                                null,
                                 TimeUnit.SECONDS.toNanos(1),
                                 TimeUnit.SECONDS.toNanos(3),
+                                LeaderLink.DEAD_NANOS,
                                 pin),
-                        new ClusterGate<>(
+                        new ClusterGate(
                                 pin, new ClusterProbes(loop, transport, endpoints), bystander),
                         bystander));
     }
 
-    private NodeConnection connect(ConnectionPool pool, Address address) {
+    private NodeConnection connect(ConnectionPool pool, HostPort address) {
         pool.dial(address, null);
         NodeConnection connection = pool.dials().findFirst().orElseThrow();
         connection.connected();
@@ -88,7 +88,7 @@ class ConnectionPoolTest {
         return connection;
     }
 
-    private static ClusterIdentity identityAt(Address address) {
+    private static ClusterIdentity identityAt(HostPort address) {
         return new ClusterIdentity("test", "id", true, address.toString(), List.of(), List.of());
     }
 
@@ -130,6 +130,15 @@ class ConnectionPoolTest {
 
     /** Ignores all events. */
     private static final class Bystander implements NodeConnection.Owner, ClusterGate.Client {
+
+        @Override
+        public boolean hasLiveLease() {
+            return false;
+        }
+
+        @Override
+        public void clusterReplaced(boolean isFollowed) {}
+
         @Override
         public void changed() {}
 

@@ -2,6 +2,8 @@ package io.raftlock.client.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.io.HostPort;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -13,26 +15,26 @@ import java.util.stream.Stream;
 
 /** Which nodes a client tries, and in which order. */
 class EndpointsTest {
-    private static final Address A = node("a");
-    private static final Address B = node("b");
-    private static final Address C = node("c");
-    private static final Address D = node("d");
-    private static final Address E = node("e");
+    private static final HostPort A = node("a");
+    private static final HostPort B = node("b");
+    private static final HostPort C = node("c");
+    private static final HostPort D = node("d");
+    private static final HostPort E = node("e");
 
     private final Endpoints endpoints = new Endpoints(List.of(A, B, C), new Random(1));
 
-    private static Address node(String host) {
-        return new Address(host, 7401);
+    private static HostPort node(String host) {
+        return new HostPort(host, 7401);
     }
 
-    private List<Address> next(int count) {
+    private List<HostPort> next(int count) {
         return Stream.generate(() -> endpoints.next(none -> false, any -> true))
                 .limit(count)
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private void fail(Address... nodes) {
+    private void fail(HostPort... nodes) {
         Arrays.stream(nodes).forEach(node -> endpoints.setProblem(node, "refused", false));
     }
 
@@ -93,9 +95,9 @@ class EndpointsTest {
     @Test
     void whileAllNodesFailEachGetsItsTurn() {
         for (int round = 0; round < 5; round++) {
-            List<Address> tried = next(3);
+            List<HostPort> tried = next(3);
             assertThat(tried).containsExactlyInAnyOrder(A, B, C);
-            fail(tried.toArray(Address[]::new));
+            fail(tried.toArray(HostPort[]::new));
         }
     }
 
@@ -108,7 +110,7 @@ class EndpointsTest {
 
     @Test
     void atMostSixteenNodesAreLearnt() {
-        List<Address> many = IntStream.range(0, 100).mapToObj(n -> node("n" + n)).toList();
+        List<HostPort> many = IntStream.range(0, 100).mapToObj(n -> node("n" + n)).toList();
         endpoints.learnMembers(many, A);
         many.subList(50, 100).forEach(endpoints::learn);
         fail(A);
@@ -130,7 +132,7 @@ class EndpointsTest {
     void whatANodeNamesMayBeAnything() {
         List<String> bad = new ArrayList<>(List.of("", ":", "a", "a:0", "a:70000", "a b:1"));
         bad.addAll(List.of("a\n:1", "\u0000:1", "a:1\n", "\u0085x:1", "::1:1", "[]:1"));
-        assertThat(bad).allSatisfy(text -> assertThat(Address.parseReported(text)).isEmpty());
-        assertThat(Address.parseReported("[::1]:7401")).contains(new Address("::1", 7401));
+        assertThat(bad).allSatisfy(text -> assertThat(HostPort.tryParse(text)).isEmpty());
+        assertThat(HostPort.tryParse("[::1]:7401")).contains(new HostPort("[::1]", 7401));
     }
 }

@@ -33,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -55,17 +56,19 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private volatile @Nullable JoinWatch joinWatch;
 
     /**
-     * Whether the node has finished joining. A node must stop when it learns that its cluster has
-     * been superseded by a restored one. If the node has not joined yet, startup fails; otherwise,
-     * the fatal handler is called.
+     * Whether the node has finished joining. A node must stop when it has to yield to another
+     * cluster. If the node has not joined yet, startup fails; otherwise, the fatal handler is
+     * called.
      */
     private volatile boolean hasJoined;
+
+    private final AtomicBoolean isEnding = new AtomicBoolean();
 
     /**
      * Creates an instance with no members.
      *
-     * @param fatalHandler stops the node if it is removed from its cluster or its cluster is
-     *     superseded; also notified while the node waits for other members
+     * @param fatalHandler stops the node if it is removed from its cluster or must yield to
+     *     another; also notified while the node waits for other members
      */
     GroupMembers(GroupSettings settings, FatalHandler fatalHandler) {
         this.settings = settings;
@@ -113,16 +116,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     private void onRemoved() {
-        Joining currentJoining = joining;
-        if (currentJoining == null || !currentJoining.registry().isSuperseded()) {
-            stopNode("node %s was removed from its cluster".formatted(settings.nodeId()));
-        } else if (hasJoined) {
-            stopNode(StartErrors.superseded(settings));
+        Optional<String> reason = Optional.ofNullable(joining).flatMap(Joining::reasonToYield);
+        if ((reason.isEmpty() || hasJoined) && !isEnding.getAndSet(true)) {
+            String message =
+                    reason.orElse(
+                            "node %s was removed from its cluster".formatted(settings.nodeId()));
+            fatalHandler.fatal(message, new NodeRemovedException(message));
         }
-    }
-
-    private void stopNode(String message) {
-        fatalHandler.fatal(message, new NodeRemovedException(message));
     }
 
     /** Waits until the node is a member; see {@link Joining#join}. */
@@ -130,9 +130,9 @@ final class GroupMembers implements LogListener, AutoCloseable {
             throws NodeStartException {
         DataDirectory directory = currentJoining.join(server, isStopped);
         hasJoined = true;
-        if (currentJoining.registry().isSuperseded()) {
-            // This failure is permanent: restarting with the same data cannot succeed.
-            throw StartErrors.forGood(StartErrors.superseded(settings));
+        Optional<String> reason = currentJoining.reasonToYield();
+        if (reason.isPresent()) {
+            throw StartErrors.forGood(reason.get());
         }
         return directory;
     }

@@ -56,8 +56,8 @@ final class GroupProgress implements AutoCloseable {
     // Set before start() is called.
     private List<Executor> servingThreads = List.of();
     private long stateLimitBytes = Long.MAX_VALUE;
-    private @Nullable Function<String, OptionalLong> clientPortAnswers;
 
+    private volatile @Nullable Function<String, OptionalLong> relayAnswers;
     private volatile @Nullable LeaderContact contact;
     private volatile @Nullable ProgressWatch watch;
     private volatile LongSupplier term = () -> 0;
@@ -85,9 +85,9 @@ final class GroupProgress implements AutoCloseable {
         stateLimitBytes = limitBytes;
     }
 
-    /** See {@link RaftGroup#watchLeader}. */
-    void watchLeader(Function<String, OptionalLong> lastAnswerNanos) {
-        clientPortAnswers = lastAnswerNanos;
+    /** Sets the source of the times at which members last answered on their relay links. */
+    void watchRelays(Function<String, OptionalLong> lastAnswerNanos) {
+        relayAnswers = lastAnswerNanos;
     }
 
     void start(Node node, EnginePositions log, TransportSettings transport, Failures failures) {
@@ -96,19 +96,20 @@ final class GroupProgress implements AutoCloseable {
                 new ProgressWatch(settings.nodeId(), runningNode, transport, System.nanoTime());
         watch = currentWatch;
         term = log::term;
-        Function<String, OptionalLong> answers =
-                clientPortAnswers == null ? runningNode::lastRaftAnswerNanos : clientPortAnswers;
-        String port = clientPortAnswers == null ? "Raft port" : "client port";
-        LeaderContact currentContact =
-                new LeaderContact(settings.nodeId(), port, System.nanoTime());
+        LeaderContact currentContact = new LeaderContact(settings.nodeId(), System.nanoTime());
         contact = currentContact;
         Runnable check =
                 () -> {
                     try {
                         currentWatch.check(System.nanoTime());
                         Leadership known = knownLeadership();
+                        OptionalLong raftAnswer = runningNode.lastRaftAnswerNanos(known.leaderId());
+                        Function<String, OptionalLong> relays = relayAnswers;
                         currentContact.check(
-                                known, answers.apply(known.leaderId()), System.nanoTime());
+                                known,
+                                relays == null ? raftAnswer : relays.apply(known.leaderId()),
+                                raftAnswer,
+                                System.nanoTime());
                         leadership.setSuccessors(currentWatch.successors());
                         runningNode.postponeSnapshotsIfNeeded();
                     } catch (RuntimeException | Error failure) {

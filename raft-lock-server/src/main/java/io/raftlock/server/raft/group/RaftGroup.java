@@ -56,7 +56,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -190,16 +189,6 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     /**
-     * Makes this node's health depend on the leader's client port instead of its Raft port. Call it
-     * before {@link #start}.
-     *
-     * @param lastAnswerNanos tells when the leader with the given id last answered there
-     */
-    public void watchLeader(Function<String, OptionalLong> lastAnswerNanos) {
-        progress.watchLeader(lastAnswerNanos);
-    }
-
-    /**
      * Binds the Raft port, opens the data directory and joins the group.
      *
      * @param listener receives the events of the log, possibly before this returns
@@ -298,6 +287,7 @@ public final class RaftGroup implements ReplicatedLog {
                     new RelayNetwork(
                             transport, host, joining.registry()::knowsCluster, members::idAt);
             relays = network;
+            progress.watchRelays(network::lastAnswerNanos);
             network.start(rpcServer);
         }
     }

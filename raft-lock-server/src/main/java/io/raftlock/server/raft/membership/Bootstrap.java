@@ -40,12 +40,11 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         /**
          * Wraps an introduction, treating one from a differently named cluster as no answer.
          *
-         * @param clusterName the name of this node's cluster; old versions send no name and are
-         *     assumed to match
+         * @param clusterName the name of this node's cluster
          */
         static Answer of(Introduction introduction, String clusterName) {
             String peerClusterName = introduction.group();
-            return peerClusterName.isEmpty() || peerClusterName.equals(clusterName)
+            return peerClusterName.equals(clusterName)
                     ? new Answer(introduction, "")
                     : none(
                             "a node of cluster %s answers there: correct \"members\" or \"cluster\""
@@ -187,13 +186,10 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
         MemberRecord ownRecord = newestEnrollment.member(nodeId).orElse(null);
         boolean isExpected =
                 ownRecord != null && ownRecord.disk().isEmpty() && newestEnrollment.version() > 0;
-        // The member list is empty if the peer runs an older version, so absence from an empty list
-        // does not prove that this node is new.
-        boolean isNew = ownRecord == null && !newestEnrollment.members().isEmpty();
         if (ownRecord != null && isExpected) {
             return new Step.AwaitAddition(ownRecord.raftAddress());
         }
-        return isNew ? new Step.AwaitAddition("") : new Step.Refuse(reporterId);
+        return ownRecord == null ? new Step.AwaitAddition("") : new Step.Refuse(reporterId);
     }
 
     private static @Nullable Step waitIfMismatched(
@@ -222,15 +218,19 @@ record Bootstrap(String nodeId, Supplier<String> newClusterId, boolean mayBootst
             return new Step.Invite(
                     ownEnrollment.withState(State.INVITED, newClusterId.get(), invitees));
         }
-        boolean haveAllAccepted =
-                answers.values().stream()
-                        .allMatch(
-                                answer ->
-                                        isInvited(answer.introduction(), ownEnrollment.cluster()));
-        return haveAllAccepted
+        return declining(answers, ownEnrollment.cluster()).isEmpty()
                 ? new Step.Join(
                         ownEnrollment.withState(State.MEMBER, ownEnrollment.cluster(), invitees))
                 : new Step.Invite(ownEnrollment);
+    }
+
+    /** Returns the nodes that have not accepted the invitation to that cluster. */
+    static List<String> declining(Map<String, Answer> answers, String clusterId) {
+        return answers.entrySet().stream()
+                .filter(answer -> !isInvited(answer.getValue().introduction(), clusterId))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     private static boolean isInvited(@Nullable Introduction introduction, String clusterId) {

@@ -113,7 +113,7 @@ record Enrollment(
         return members.stream().map(Enrollment::idAndAddress).sorted().toList();
     }
 
-    private static String idAndAddress(MemberRecord member) {
+    static String idAndAddress(MemberRecord member) {
         return member.id() + " " + member.raftAddress();
     }
 

@@ -18,7 +18,8 @@ import java.util.List;
  *     peers
  * @param storage where the node keeps its data
  * @param network how the node talks to its peers
- * @param mayBootstrap whether a node without data may help to bootstrap a new cluster
+ * @param mayBootstrap whether a node without data may help to bootstrap a new cluster even without
+ *     a permit
  */
 public record GroupSettings(
         String cluster,

@@ -6,10 +6,13 @@ import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.transport.Introducer;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +22,9 @@ import java.util.function.Predicate;
 final class Inquiry implements AutoCloseable {
     /** Enough for a round trip and an fsync at the peer, even a slow one. */
     private static final int ANSWER_TIMEOUT_MILLIS = 2_000;
+
+    /** Short, because every start beside a silent node waits this long. */
+    private static final int VERSION_TIMEOUT_MILLIS = 500;
 
     private final String clusterName;
     private final Introducer introducer;
@@ -55,7 +61,7 @@ final class Inquiry implements AutoCloseable {
                 (id, address) ->
                         introducer
                                 .introduce(address, introduction)
-                                .thenApply(answer -> parseAnswer(id, answer))
+                                .thenApply(text -> Answer.of(Introduction.parse(text), clusterName))
                                 .exceptionally(Inquiry::noAnswer)
                                 .thenAccept(
                                         answer -> {
@@ -71,12 +77,26 @@ final class Inquiry implements AutoCloseable {
         return new HashMap<>(answers);
     }
 
-    private Answer parseAnswer(String id, String introduction) {
-        return Answer.of(
-                introduction.isEmpty()
-                        ? Introduction.ofOldVersion(id)
-                        : Introduction.parse(introduction),
-                clusterName);
+    /** Returns the ids of the nodes that answer as members older than 0.5.0, in order. */
+    List<String> outdated(Map<String, Endpoint> nodes, String introduction) {
+        Map<String, CompletableFuture<Boolean>> verdicts = new TreeMap<>();
+        nodes.forEach(
+                (id, address) ->
+                        verdicts.put(
+                                id,
+                                introducer
+                                        .isOutdated(address, introduction)
+                                        .completeOnTimeout(
+                                                false,
+                                                VERSION_TIMEOUT_MILLIS,
+                                                TimeUnit.MILLISECONDS)));
+        verdicts.values().removeIf(verdict -> !verdict.join());
+        return List.copyOf(verdicts.keySet());
+    }
+
+    /** Returns the newest log format that the node reads, or 0 if it does not say. */
+    int newestFormat(Endpoint node, String introduction) {
+        return introducer.newestFormat(node, introduction).join();
     }
 
     private static Answer noAnswer(Throwable failure) {

@@ -1,7 +1,5 @@
 package io.raftlock.server.raft.membership;
 
-import java.util.List;
-
 /**
  * Identifies a node in the first request and response on each peer connection.
  *
@@ -14,15 +12,6 @@ record Introduction(String group, String nodeId, boolean isInvitation, Enrollmen
     private static final String GROUP = "group=";
     private static final String NODE = "node=";
     private static final String INVITES = "invites";
-
-    /**
-     * Returns a stand-in for a node whose version is too old to send an introduction. Any such node
-     * that responds is assumed to be a member.
-     */
-    static Introduction ofOldVersion(String nodeId) {
-        return new Introduction(
-                "", nodeId, false, new Enrollment(Enrollment.State.MEMBER, "", "", List.of()));
-    }
 
     String text() {
         return GROUP

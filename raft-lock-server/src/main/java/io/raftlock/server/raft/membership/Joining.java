@@ -11,8 +11,10 @@ import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Bootstrap.Step;
 import io.raftlock.server.raft.membership.Enrollment.State;
+import io.raftlock.server.raft.storage.BootstrapPermit;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.transport.NettyRpcServer;
+import io.raftlock.thread.Daemons;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -40,6 +44,7 @@ public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
     private static final long RETRY_MILLIS = 100;
+    private static final long RIVAL_SEARCH_MILLIS = 2_000;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** How long a node with a changed address looks for a member that knows the new address. */
@@ -48,6 +53,9 @@ public final class Joining {
     private final GroupSettings settings;
     private final Path root;
     private final MemberRegistry registry;
+    private final Rivals rivals;
+    private final ScheduledExecutorService rivalSearch =
+            Executors.newSingleThreadScheduledExecutor(Daemons.factory("raft-rivals"));
     private final Runnable onWaiting;
     private @Nullable DataDirectory openDirectory;
     private List<Answer> successorCheckAnswers = List.of();
@@ -58,8 +66,8 @@ public final class Joining {
      * Reads the node's {@link Enrollment}, its saved record of the cluster's membership. Writes
      * nothing.
      *
-     * @param onRemoved called when the node learns that it was removed from its cluster, or that
-     *     the cluster was superseded (replaced by a restored cluster)
+     * @param onRemoved called when the node learns that it was removed from its cluster, or has a
+     *     {@link #reasonToYield}
      * @param onWaiting called repeatedly while the node waits for other members
      */
     public Joining(GroupSettings settings, Runnable onRemoved, Runnable onWaiting)
@@ -71,10 +79,40 @@ public final class Joining {
                 new MemberRegistry(
                         settings.cluster(),
                         settings.nodeId(),
-                        settings.mayBootstrap(),
+                        this::mayBootstrap,
                         readEnrollment(),
                         this::save,
                         onRemoved);
+        rivals =
+                new Rivals(
+                        settings.cluster(),
+                        settings.members().stream()
+                                .map(member -> member.id() + " " + member.raftAddress())
+                                .toList(),
+                        DataDirectory.rivals(root),
+                        nodes -> directory().saveRivals(nodes));
+        registry.setMeetingListener(
+                peer -> {
+                    rivals.met(registry.enrollment(), peer);
+                    if (!rivals.toYieldTo(registry.enrollment()).isEmpty()) {
+                        onRemoved.run();
+                    }
+                });
+    }
+
+    private boolean mayBootstrap() {
+        return settings.mayBootstrap() || BootstrapPermit.isIn(root);
+    }
+
+    /** Returns why this node must stop in favour of another cluster, if it must. */
+    public Optional<String> reasonToYield() {
+        if (registry.isSuperseded()) {
+            return Optional.of(StartErrors.superseded(settings));
+        }
+        List<String> nodes = rivals.toYieldTo(registry.enrollment());
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(StartErrors.rivalled(settings, nodes));
     }
 
     public MemberRegistry registry() {
@@ -158,6 +196,7 @@ public final class Joining {
 
     /** Closes the data directory if it is open. */
     public synchronized void close() {
+        rivalSearch.shutdown();
         if (openDirectory != null) {
             openDirectory.close();
         }
@@ -165,7 +204,7 @@ public final class Joining {
 
     /**
      * Waits until the node has durably become a member, and returns its data directory. The node
-     * may turn out to be {@linkplain MemberRegistry#isSuperseded superseded}.
+     * may turn out to have a {@link #reasonToYield}.
      *
      * @param server the Raft server, which serves only introductions in the meantime
      * @param isStopped returns whether to give up
@@ -177,6 +216,10 @@ public final class Joining {
             server.init(null);
             try (Inquiry inquiry = newInquiry()) {
                 bootstrap(inquiry, isStopped);
+                if (registry.enrollment().version() > 0) {
+                    // The cluster that has added this node would not tell a stranger.
+                    refuseOutdated(inquiry, configuredPeers());
+                }
             } catch (IOException failure) {
                 throw DataDirectory.unusable(root, failure);
             }
@@ -184,6 +227,7 @@ public final class Joining {
         // Lock the directory before checking the address, so that a second process is told that the
         // directory is in use, even if its address is wrong too.
         DataDirectory dataDirectory = directory();
+        BootstrapPermit.useUp(root);
         successorCheckAnswers.forEach(
                 answer -> answer.ifIntroduced(registry::checkClusterRelation));
         if (registry.enrollment().isMember()
@@ -191,7 +235,39 @@ public final class Joining {
                 && !isAtKnownAddress()) {
             confirmNewAddress(isStopped);
         }
+        if (rivals.isOutnumbered(registry.enrollment())) {
+            LOG.warn(
+                    "The cluster of this node has no majority of \"members\", so it stops if one of the others belongs to another cluster: add them with \"raft-lock members add\", or correct the list");
+            if (registry.others().isEmpty()) {
+                // A cluster of one serves as soon as its engine runs. Each node answers before it
+                // asks, so nodes that start together cannot miss each other.
+                server.init(null);
+                lookForRivals();
+            }
+            rivalSearch.scheduleWithFixedDelay(
+                    this::lookForRivals,
+                    RIVAL_SEARCH_MILLIS,
+                    RIVAL_SEARCH_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
         return dataDirectory;
+    }
+
+    /** Asks the configured members, since the engine contacts only those of its own cluster. */
+    private void lookForRivals() {
+        if (!rivals.isOutnumbered(registry.enrollment())) {
+            rivalSearch.shutdown();
+            return;
+        }
+        try (Inquiry inquiry = newInquiry()) {
+            for (Answer answer : inquiry.ask(configuredPeers(), registry.own()).values()) {
+                if (!rivalSearch.isShutdown()) {
+                    answer.ifIntroduced(registry::checkClusterRelation);
+                }
+            }
+        } catch (NodeStartException notAMember) {
+            throw new IllegalStateException(notAMember);
+        }
     }
 
     /**
@@ -200,6 +276,8 @@ public final class Joining {
      * a leader first. A running member of the same cluster has already made this check, so once
      * such a member answers, the remaining answers are not awaited. Writes nothing: {@link #join}
      * acts on the answers.
+     *
+     * <p>Also refuses to start beside members that are too old.
      *
      * <p>Must be called before the node binds its port. A bound port does not respond until the
      * engine runs, so nodes that start together would wait for each other.
@@ -222,6 +300,15 @@ public final class Joining {
                                             answer ->
                                                     answer.isFromMemberOf(ownEnrollment.cluster()))
                                     .values());
+            refuseOutdated(inquiry, nodes);
+        }
+    }
+
+    private void refuseOutdated(Inquiry inquiry, Map<String, Endpoint> nodes)
+            throws NodeStartException {
+        List<String> outdated = inquiry.outdated(nodes, registry.own());
+        if (!outdated.isEmpty()) {
+            throw StartErrors.outdatedMembers(settings, outdated);
         }
     }
 
@@ -322,19 +409,28 @@ public final class Joining {
 
     private void bootstrap(Inquiry inquiry, BooleanSupplier isStopped)
             throws NodeStartException, IOException {
-        Bootstrap bootstrap =
-                new Bootstrap(settings.nodeId(), Enrollment::randomId, settings.mayBootstrap());
+
         while (!registry.enrollment().isMember() && !registry.isSuperseded()) {
             Enrollment ownEnrollment = registry.enrollment();
             Step step =
-                    bootstrap.next(
-                            ownEnrollment,
-                            inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
+                    new Bootstrap(settings.nodeId(), Enrollment::randomId, mayBootstrap())
+                            .next(
+                                    ownEnrollment,
+                                    inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
             if (step instanceof Step.Join join) {
                 registry.saveAndAdopt(ownEnrollment, join.member());
             } else if (step instanceof Step.Invite invite) {
                 registry.saveAndAdopt(ownEnrollment, invite.draft());
-                Map<String, Answer> unused = inquiry.ask(configuredPeers(), registry.invitation());
+                List<String> declining =
+                        Bootstrap.declining(
+                                inquiry.ask(configuredPeers(), registry.invitation()),
+                                invite.draft().cluster());
+                if (!declining.isEmpty()) {
+                    logWait(
+                            "A new cluster needs the permission of all its members: run \"raft-lock bootstrap\" on "
+                                    + String.join(", ", declining));
+                    pause(isStopped);
+                }
             } else if (step instanceof Step.Refuse refusal) {
                 throw StartErrors.lostDisk(settings, refusal.member());
             } else if (step instanceof Step.Wait wait) {
@@ -364,11 +460,14 @@ public final class Joining {
     }
 
     private String noClusterMessage() {
-        return ("Node %s has no data and finds no member of its cluster: start a member that has its"
-                        + " data, or restore a backup. A new cluster would have no users and lower tokens; to bootstrap one anyway, %s")
+        return ("Node %s has no data in %s, and finds no member of its cluster: mount its volume, start a member that has its data, or restore a backup."
+                        + " To begin a new cluster instead, %s")
                 .formatted(
                         settings.nodeId(),
-                        settings.mayBootstrap() ? "empty " + root : "set \"bootstrap\" to true");
+                        root,
+                        mayBootstrap()
+                                ? "empty that directory"
+                                : "run \"raft-lock bootstrap\" on every member, or start them once with \"bootstrap: true\"");
     }
 
     private String pendingAdditionMessage(String expectedAddress) throws NodeStartException {

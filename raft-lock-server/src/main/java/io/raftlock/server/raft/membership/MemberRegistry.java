@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -46,7 +47,7 @@ public final class MemberRegistry implements Introductions {
 
     private final String clusterName;
     private final String nodeId;
-    private final boolean mayBootstrap;
+    private final BooleanSupplier mayBootstrap;
     private final Disk enrollmentStore;
     private final Runnable onRemoved;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
@@ -63,6 +64,7 @@ public final class MemberRegistry implements Introductions {
     private volatile @Nullable Introduction discoveredPeer;
 
     private volatile Consumer<String> predecessorListener = node -> {};
+    private volatile Consumer<Introduction> meetingListener = peer -> {};
 
     /**
      * Creates a registry with the node's current enrollment.
@@ -73,7 +75,7 @@ public final class MemberRegistry implements Introductions {
     MemberRegistry(
             String clusterName,
             String nodeId,
-            boolean mayBootstrap,
+            BooleanSupplier mayBootstrap,
             Enrollment enrollment,
             Disk enrollmentStore,
             Runnable onRemoved) {
@@ -118,6 +120,11 @@ public final class MemberRegistry implements Introductions {
         predecessorListener = listener;
     }
 
+    /** Sets the listener for meetings with all other nodes, but those of a successor. */
+    void setMeetingListener(Consumer<Introduction> listener) {
+        meetingListener = listener;
+    }
+
     /** Saves the cluster's {@link Origin#epoch} if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
@@ -135,7 +142,7 @@ public final class MemberRegistry implements Introductions {
         switch (Relation.of(new Introduction(clusterName, nodeId, false, enrollment), peer)) {
             case SUCCESSOR -> markSuperseded(peer.nodeId());
             case PREDECESSOR -> predecessorListener.accept(peer.nodeId());
-            case NONE -> {}
+            case NONE -> meetingListener.accept(peer);
         }
     }
 
@@ -237,10 +244,10 @@ public final class MemberRegistry implements Introductions {
     @Override
     public @Nullable String checkCaller(String introduction) {
         try {
-            Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
-            if (peer != null && peer.isInvitation()) {
+            Introduction peer = Introduction.parse(introduction);
+            if (peer.isInvitation()) {
                 acceptInvitation(peer);
-            } else if (peer != null && isAwaitedBy(peer)) {
+            } else if (isAwaitedBy(peer)) {
                 discoveredPeer = peer;
             }
             return reasonToRefuse(peer);
@@ -253,9 +260,9 @@ public final class MemberRegistry implements Introductions {
     @Override
     public @Nullable String checkPeer(String introduction) {
         try {
-            Introduction peer = introduction.isEmpty() ? null : Introduction.parse(introduction);
+            Introduction peer = Introduction.parse(introduction);
             String refusal = reasonToRefuse(peer);
-            if (refusal == null && peer != null && enrollment.version() == 0) {
+            if (refusal == null && enrollment.version() == 0) {
                 learnDisk(peer);
             }
             return refusal;
@@ -289,7 +296,7 @@ public final class MemberRegistry implements Introductions {
      */
     private synchronized void acceptInvitation(Introduction inviter) {
         Enrollment draft = inviter.enrollment();
-        if (!mayBootstrap
+        if (!mayBootstrap.getAsBoolean()
                 || !enrollment.hasSeenNoCluster()
                 || !inviter.group().equals(clusterName)
                 || !Bootstrap.isInviter(inviter.nodeId(), enrollment)
@@ -307,18 +314,10 @@ public final class MemberRegistry implements Introductions {
         }
     }
 
-    private @Nullable String reasonToRefuse(@Nullable Introduction peer) {
-        if (peer != null) {
-            checkClusterRelation(peer);
-        }
+    private @Nullable String reasonToRefuse(Introduction peer) {
+        checkClusterRelation(peer);
         if (!enrollment.isMember()) {
             return "node %s is not a member yet".formatted(nodeId);
-        }
-        if (peer == null) {
-            // During an upgrade, some members do not know the ids of their disks yet.
-            return knowsAllDisks()
-                    ? logRefusal("it does not send the id of its disk: upgrade it")
-                    : null;
         }
         Enrollment peerEnrollment = peer.enrollment();
         if (belongsToAnotherCluster(peer)) {

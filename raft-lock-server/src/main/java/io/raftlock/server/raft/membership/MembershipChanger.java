@@ -239,7 +239,7 @@ public final class MembershipChanger implements AutoCloseable {
     private void start(long term, ChangePlan.Next next, Consumer<Response> onResponse) {
         Membership newMembership = next.membership();
         if (next.newcomer() != null) {
-            Newcomers.Check check = newcomers.check(next.newcomer());
+            Newcomers.Check check = newcomers.check(next.newcomer(), group.format());
             if (!check.refusalReason().isEmpty()) {
                 onResponse.accept(refused(check.refusalReason()));
                 return;
@@ -435,7 +435,11 @@ public final class MembershipChanger implements AutoCloseable {
             return false;
         }
         String disk = introduction.enrollment().disk();
-        if (member.disk().isEmpty()) {
+        String obstacle =
+                newcomers.formatObstacle(member.id(), member.raftAddress(), group.format());
+        if (!obstacle.isEmpty()) {
+            logWait(member, obstacle);
+        } else if (member.disk().isEmpty()) {
             if (introduction.enrollment().state() == State.WAITING) {
                 propose(term, withDisk(current, disk));
                 return true;

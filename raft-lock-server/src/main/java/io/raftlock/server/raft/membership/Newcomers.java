@@ -35,7 +35,8 @@ final class Newcomers implements AutoCloseable {
      */
     record Check(String refusalReason, String disk) {}
 
-    Check check(MemberAddresses member) {
+    /** Checks whether the node can be added to a cluster with this log format. */
+    Check check(MemberAddresses member, int format) {
         Answer answer = ask(member.id(), member.raft());
         Introduction introduction = answer.introduction();
         if (introduction == null) {
@@ -80,7 +81,20 @@ final class Newcomers implements AutoCloseable {
                     "%s has the client address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), clientAddress, member.client()));
         }
-        return new Check("", introduction.enrollment().disk());
+        return new Check(
+                formatObstacle(member.id(), member.raft(), format),
+                introduction.enrollment().disk());
+    }
+
+    /**
+     * Returns why the node must get no vote in a cluster with this log format, or an empty string.
+     * A voter that stops at the first entry could take the majority with it.
+     */
+    String formatObstacle(String id, String address, int format) {
+        return inquiry().newestFormat(Peers.endpoint(address), registry.own()) >= format
+                ? ""
+                : "%s does not report that it reads log format %d: upgrade it to the release of the other nodes"
+                        .formatted(id, format);
     }
 
     private static Check refused(String reason) {
@@ -94,12 +108,16 @@ final class Newcomers implements AutoCloseable {
 
     /** Asks several nodes at once; both maps are keyed by node id. */
     Map<String, Answer> ask(Map<String, Endpoint> nodes) {
+        Map<String, Answer> answers = inquiry().ask(nodes, registry.own());
+        answers.values().forEach(answer -> answer.ifIntroduced(registry::checkClusterRelation));
+        return answers;
+    }
+
+    private Inquiry inquiry() {
         if (inquiry == null) {
             inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));
         }
-        Map<String, Answer> answers = inquiry.ask(nodes, registry.own());
-        answers.values().forEach(answer -> answer.ifIntroduced(registry::checkClusterRelation));
-        return answers;
+        return inquiry;
     }
 
     private String ownAddress() {

@@ -3,6 +3,8 @@ package io.raftlock.server.raft.membership;
 import io.raftlock.server.raft.NodeRemovedException;
 import io.raftlock.server.raft.NodeStartException;
 
+import java.util.List;
+
 /**
  * Startup errors that explain why a node must not join its cluster, and what the operator can do.
  */
@@ -10,12 +12,18 @@ public final class StartErrors {
     private StartErrors() {}
 
     /** Returns the message for a node whose cluster was replaced by a restored one. */
-    public static String superseded(GroupSettings settings) {
+    static String superseded(GroupSettings settings) {
         return ("node %s has the data of a cluster that \"restore\" or \"recover\" has replaced,"
                         + " and must not serve again: to join the new cluster, move %s away and"
                         + " start the node empty; to continue with this data instead, stop all"
                         + " nodes and run \"raft-lock recover\" here")
                 .formatted(settings.nodeId(), settings.storage().directory());
+    }
+
+    static String rivalled(GroupSettings settings, List<String> rivals) {
+        return ("node %s stops, because two clusters named %s would grant the same locks: its own, and that of %s in \"members\". Choose one to keep,"
+                        + " and start the other's nodes with empty data directories (docs/operate/runbook.md, \"Two clusters\")")
+                .formatted(settings.nodeId(), settings.cluster(), String.join(", ", rivals));
     }
 
     static String removed(GroupSettings settings) {
@@ -29,6 +37,12 @@ public final class StartErrors {
      */
     public static NodeStartException forGood(String message) {
         return new NodeStartException(message, new NodeRemovedException(message));
+    }
+
+    static NodeStartException outdatedMembers(GroupSettings settings, List<String> ids) {
+        return new NodeStartException(
+                "node %s cannot run beside %s, whose release is older than 0.5.0: upgrade all nodes to 0.5.0 first, or stop them all before you start this release"
+                        .formatted(settings.nodeId(), String.join(", ", ids)));
     }
 
     static NodeStartException noLongerEmpty(GroupSettings settings) {

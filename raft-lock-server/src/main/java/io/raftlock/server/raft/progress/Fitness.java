@@ -8,8 +8,8 @@ import java.util.List;
 /** How fit a voter is to lead, from best to worst. The worst of a voter's problems counts. */
 enum Fitness {
     HEALTHY,
-    /** Has caught up, but runs an older version, which does not report all problems. */
-    OLDER,
+    /** Has caught up, but has not reported on its problems yet. */
+    UNREPORTED,
     LOW_DISK,
     SLOW,
     /** The cluster may send clients to an address at which they cannot reach this voter. */
@@ -48,7 +48,7 @@ enum Fitness {
                 || voter.applyLagMillis() >= SLOW_LAG_MILLIS) {
             return SLOW;
         } else if (condition == null) {
-            return OLDER;
+            return UNREPORTED;
         }
         return condition.isLowOnDisk() ? LOW_DISK : HEALTHY;
     }

@@ -270,8 +270,8 @@ final class HandoverRule {
     }
 
     /**
-     * Whether the candidate's entries would reach the voter. Its probes tell. Older versions do not
-     * probe, and a leader that does not serve yet need not wait for probes.
+     * Whether the candidate's entries would reach the voter. Its probes tell. A leader that does
+     * not serve yet need not wait for probes.
      */
     private static boolean isLinked(Voter candidate, Voter voter, View view) {
         if (candidate.id().equals(voter.id())) {
@@ -279,7 +279,7 @@ final class HandoverRule {
         } else if (candidate.reach().isPresent()) {
             return candidate.reach().get().contains(voter.id());
         }
-        return (candidate.condition().isEmpty() || !view.sample().isServing())
+        return !view.sample().isServing()
                 && isCaughtUp(voter)
                 && voter.reach().map(reach -> reach.contains(candidate.id())).orElse(true);
     }

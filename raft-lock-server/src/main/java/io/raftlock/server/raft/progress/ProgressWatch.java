@@ -254,11 +254,10 @@ public final class ProgressWatch {
                 stall.isPresent(),
                 node.leaderId(),
                 sample.isLeader() ? reason : "",
-                Optional.of(
-                        new PeerReport.Condition(
-                                node.isLowOnDisk(),
-                                !sample.isServing() && sample.hasLongBacklog(),
-                                sample.isLeader() ? Optional.empty() : reach(voters))));
+                new PeerReport.Condition(
+                        node.isLowOnDisk(),
+                        !sample.isServing() && sample.hasLongBacklog(),
+                        sample.isLeader() ? Optional.empty() : reach(voters)));
     }
 
     private Optional<Set<String>> reach(Map<String, PeerId> voters) {

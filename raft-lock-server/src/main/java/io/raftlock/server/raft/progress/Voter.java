@@ -9,7 +9,7 @@ import java.util.Set;
  * What this node knows about a voter, which may be itself.
  *
  * @param isReachable whether the voter has just answered a ping
- * @param report empty if the voter is down, or runs a version that sends no reports
+ * @param report empty if the voter is down, or has not answered a ping yet
  * @param lastIndex the last log index that the voter is known to have
  * @param logLagMillis how long ago another voter applied the entry after {@code lastIndex}
  * @param applyLagMillis how long ago another voter applied the first entry that this one has not
@@ -31,9 +31,8 @@ record Voter(
         return report.isPresent() && report.get().isLeader();
     }
 
-    /** Returns the part of the report that older versions do not send. */
     Optional<PeerReport.Condition> condition() {
-        return report.flatMap(PeerReport::condition);
+        return report.map(PeerReport::condition);
     }
 
     boolean isReplaying() {

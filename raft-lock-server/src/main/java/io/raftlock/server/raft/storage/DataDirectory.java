@@ -34,6 +34,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String LOCK = "lock";
     static final String IDENTITY = "identity";
     static final String MEMBERSHIP = "membership";
+    static final String RIVALS = "other-clusters";
     static final String HISTORY = "history";
     static final String LOG_DIRECTORY = "log";
     static final String META = "meta";
@@ -163,6 +164,22 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.write(root.resolve(MEMBERSHIP), text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the nodes of other clusters that this node has met. */
+    public static List<String> rivals(Path root) throws NodeStartException {
+        Path file = root.resolve(RIVALS);
+        try {
+            return Files.exists(file) ? Files.readAllLines(file) : List.of();
+        } catch (IOException failure) {
+            throw unusable(root, failure);
+        }
+    }
+
+    /** Saves what {@link #rivals} returns. */
+    public void saveRivals(List<String> rivals) throws IOException {
+        DurableFile.write(
+                root.resolve(RIVALS), String.join("\n", rivals).getBytes(StandardCharsets.UTF_8));
+    }
+
     /**
      * Gives files owned by the root user back to the service user, in case the node was run
      * manually as root.
@@ -244,6 +261,7 @@ public final class DataDirectory implements AutoCloseable {
             return Files.isDirectory(file) && Files.isReadable(file) && isMissingOrEmpty(file);
         }
         return name.equals(LOCK)
+                || name.equals(BootstrapPermit.FILE)
                 || (name.equals(HISTORY) && isHistory(file))
                 || name.equals(IDENTITY + DurableFile.TEMP_SUFFIX)
                 || DataFiles.isIgnored(name);

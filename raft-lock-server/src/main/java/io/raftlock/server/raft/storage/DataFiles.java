@@ -45,6 +45,7 @@ public final class DataFiles {
                         DataDirectory.LOCK,
                         DataDirectory.IDENTITY,
                         DataDirectory.MEMBERSHIP,
+                        DataDirectory.RIVALS,
                         DataDirectory.HISTORY)) {
             collect(root.resolve(name), paths);
         }
@@ -70,11 +71,21 @@ public final class DataFiles {
 
     /** Deletes the scratch files of killed processes, where permissions allow. */
     static void deleteScratch(Path root) throws IOException {
+        entries(root).stream()
+                .filter(
+                        entry ->
+                                String.valueOf(entry.getFileName())
+                                        .startsWith(Disks.SCRATCH_PREFIX))
+                .forEach(DataFiles::deleteQuietly);
+    }
+
+    /** Deletes as much of a scratch file or directory as it can. */
+    static void deleteQuietly(Path scratch) {
         List<Path> paths = new ArrayList<>();
-        for (Path entry : entries(root)) {
-            if (String.valueOf(entry.getFileName()).startsWith(Disks.SCRATCH_PREFIX)) {
-                collect(entry, paths);
-            }
+        try {
+            collect(scratch, paths);
+        } catch (IOException ignored) {
+            // The node's next start tries again.
         }
         paths.forEach(file -> file.toFile().delete());
     }

@@ -12,18 +12,21 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.raftlock.server.format.DamagedSnapshotException;
 import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
+import io.raftlock.server.format.FutureFormatException;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Snapshot;
 
 import org.rocksdb.RocksDBException;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +63,35 @@ public record SavedState(
         return VoteStorage.damageIn(root.resolve(DataDirectory.META))
                 .map(saved::withDamage)
                 .orElse(saved);
+    }
+
+    /**
+     * Returns the saved state if it has no users. Works while the node is running. Empty also if
+     * the data is unreadable, which the node's start reports.
+     */
+    public static Optional<Snapshot> ifWithoutUsers(Path root) {
+        Path snapshots = root.resolve(DataDirectory.SNAPSHOT);
+        Path scratch = root.resolve(Disks.SCRATCH_PREFIX + UUID.randomUUID());
+        try {
+            long index = SnapshotDirectory.newestIndex(snapshots);
+            Path file = SnapshotDirectory.pathOf(snapshots, index).resolve(SnapshotFile.NAME);
+            // The last user cannot be removed, so the log is rarely needed.
+            if (index > 0 && !SnapshotFile.check(file, Formats.NEWEST).users().isEmpty()) {
+                return Optional.empty();
+            }
+            // The copy of a log that is being written lacks its end, which counts as damage.
+            return Optional.of(read(root, scratch))
+                    .filter(saved -> saved.damage().isEmpty() || saved.lastIndex() > index)
+                    .map(SavedState::state)
+                    .filter(state -> state.users().isEmpty());
+        } catch (IOException
+                | UncheckedIOException
+                | DamagedSnapshotException
+                | FutureFormatException unreadable) {
+            return Optional.empty();
+        } finally {
+            DataFiles.deleteQuietly(scratch);
+        }
     }
 
     /** Returns a copy that reports this damage too. */

@@ -37,11 +37,11 @@ public final class SnapshotFile {
         }
     }
 
-    /** Verifies the file without keeping its content. */
-    public static void check(Path file, int newestFormat)
+    /** Verifies the file; see {@link SnapshotCodec#check}. */
+    public static Snapshot check(Path file, int newestFormat)
             throws IOException, DamagedSnapshotException {
         try (InputStream in = Files.newInputStream(file)) {
-            SnapshotCodec.check(in, newestFormat);
+            return SnapshotCodec.check(in, newestFormat);
         }
     }
 

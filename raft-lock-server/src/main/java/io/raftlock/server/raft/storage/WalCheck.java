@@ -71,15 +71,10 @@ final class WalCheck {
     /** The offset at which the trailing zeros begin. */
     private final int endOfContent;
 
-    private WalCheck(ByteBuffer bytes) {
+    WalCheck(ByteBuffer bytes) {
         this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
         endOfIntactFragments = readRecords();
         endOfContent = findTrailingZeros();
-    }
-
-    /** Returns the offset of the damage, if any, treating the bytes as the last file of a log. */
-    static OptionalLong damageIn(byte[] file) {
-        return new WalCheck(ByteBuffer.wrap(file)).damage(false);
     }
 
     /**
@@ -167,7 +162,7 @@ final class WalCheck {
      * @param hasLaterRecords whether a later file has records, so that this one cannot end with a
      *     torn write
      */
-    private OptionalLong damage(boolean hasLaterRecords) {
+    OptionalLong damage(boolean hasLaterRecords) {
         boolean isDamaged =
                 isIncomplete()
                         && (hasLaterRecords

@@ -26,7 +26,6 @@ record Frame(long callId, RaftMessage type, Message body) {
 
     /**
      * The call id of a progress notice, which tells a sender that its request is still arriving.
-     * Older versions ignore such notices.
      */
     static final long STILL_RECEIVING = -1;
 

@@ -82,9 +82,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
         }
         if (request.type() == RaftMessage.FORMAT_REQUEST) {
             checkIntroduction(IntroductionText.decode(request.body()));
-        } else if (!isIntroduced) {
-            checkIntroduction(""); // Older versions send no introduction.
-        } else if (refusalReason != null) {
+        } else if (!isIntroduced || refusalReason != null) {
             // The reason may have passed, as when this node has just become a member. The caller
             // cannot be relied on to introduce itself again, since it is not told of the refusal.
             checkIntroduction(callerIntroduction);

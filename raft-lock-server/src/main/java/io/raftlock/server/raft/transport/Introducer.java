@@ -1,6 +1,9 @@
 package io.raftlock.server.raft.transport;
 
+import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.Message;
 
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -11,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /**
  * Exchanges {@linkplain Introductions introductions} with other nodes, each time on a new
@@ -39,10 +43,48 @@ public final class Introducer implements AutoCloseable {
     /**
      * Sends the introduction to another node.
      *
-     * @return the other node's introduction, empty if its version sends none; fails if there is no
-     *     response
+     * @return the other node's introduction; fails if there is no response
      */
     public CompletableFuture<String> introduce(Endpoint peer, String text) {
+        return exchange(
+                peer,
+                text,
+                (link, introduction) -> CompletableFuture.completedFuture(introduction));
+    }
+
+    /**
+     * Finds out whether the peer accepts this node as a member, and is older than 0.5.0. Never
+     * fails.
+     */
+    public CompletableFuture<Boolean> isOutdated(Endpoint peer, String text) {
+        return exchange(peer, text, (link, introduction) -> call(link, PeerPings.PING))
+                .handle((response, failure) -> PeerPings.isOutdated(response));
+    }
+
+    /** Returns the newest log format that the peer reads, or 0 if it does not say. Never fails. */
+    public CompletableFuture<Integer> newestFormat(Endpoint peer, String text) {
+        return exchange(
+                        peer,
+                        text,
+                        (link, introduction) -> call(link, IntroductionText.encodeRequest(text)))
+                .handle(
+                        (response, failure) ->
+                                response instanceof Int32Value format ? format.getValue() : 0);
+    }
+
+    private CompletableFuture<Object> call(PeerLink link, Message request) {
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        try {
+            link.call(request, (response, failure) -> result.complete(response), timeoutMillis);
+        } catch (RemotingException failure) {
+            result.completeExceptionally(failure);
+        }
+        return result;
+    }
+
+    /** Exchanges introductions, and keeps the connection until {@code next} has completed. */
+    private <T> CompletableFuture<T> exchange(
+            Endpoint peer, String text, BiFunction<PeerLink, String, CompletableFuture<T>> next) {
         CompletableFuture<String> answer = new CompletableFuture<>();
         Link path = new Link(self, peer, faults);
         // The network path is open unless a test has injected a fault.
@@ -59,8 +101,9 @@ public final class Introducer implements AutoCloseable {
                         new SingleExchange(text, answer),
                         () -> {});
         link.startConnecting(answer::completeExceptionally);
-        return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .whenComplete((introduction, failure) -> close(link));
+        return answer.thenComposeAsync(introduction -> next.apply(link, introduction), loops)
+                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+                .whenComplete((result, failure) -> close(link));
     }
 
     /** Closes the link, unless the event loop is shutting down and will close it anyway. */

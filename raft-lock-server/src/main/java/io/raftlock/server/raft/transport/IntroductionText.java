@@ -14,8 +14,7 @@ import java.util.List;
 
 /**
  * Encodes {@linkplain Introductions introductions} as an extra protobuf field of {@link
- * RaftMessage#FORMAT_REQUEST} and its response. Every version supports these two messages, but
- * older versions neither read nor send the field.
+ * RaftMessage#FORMAT_REQUEST} and its response.
  */
 final class IntroductionText {
     private static final int INTRODUCTION_FIELD = 15;
@@ -48,10 +47,7 @@ final class IntroductionText {
         return values.isEmpty() ? "" : values.get(0).toStringUtf8();
     }
 
-    /**
-     * Returns why the peer refused the introduction, or null. A refusal must not be mistaken for an
-     * older version that sends no introduction.
-     */
+    /** Returns why the peer refused the introduction, or null. */
     static @Nullable String refusalIn(Message answer) {
         return answer instanceof ErrorResponse error
                         && error.getErrorCode() == RaftError.EACCES.getNumber()

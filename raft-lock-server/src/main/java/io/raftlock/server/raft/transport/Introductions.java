@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
  * send one as their first message. Its content is opaque to the transport.
  */
 public interface Introductions {
-    /**
-     * Sends no introductions and accepts all messages, like versions that predate introductions.
-     */
+    /** Sends no introductions and accepts all messages. */
     Introductions NONE =
             new Introductions() {
                 @Override
@@ -37,7 +35,7 @@ public interface Introductions {
      * Checks the introduction received on an inbound connection. The transport responds with {@link
      * #own}.
      *
-     * @param introduction empty if the other node is too old to send one
+     * @param introduction empty if the other node sent none
      * @return why the requests of this connection are refused, or null if they are accepted
      */
     @Nullable String checkCaller(String introduction);
@@ -45,7 +43,7 @@ public interface Introductions {
     /**
      * Checks the introduction that a peer returned on an outbound connection.
      *
-     * @param introduction empty if the other node is too old to send one
+     * @param introduction empty if the other node sent none
      * @return why the peer's responses are ignored, or null if they are accepted
      */
     @Nullable String checkPeer(String introduction);

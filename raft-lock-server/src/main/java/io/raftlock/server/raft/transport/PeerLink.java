@@ -8,13 +8,13 @@ import com.google.protobuf.Message;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -254,7 +254,7 @@ final class PeerLink {
 
     private static ByteBuf encode(Frame frame) throws RemotingException {
         try {
-            return frame.encode(PooledByteBufAllocator.DEFAULT);
+            return frame.encode(Sockets.ALLOCATOR);
         } catch (IllegalArgumentException e) {
             throw new RemotingException(e);
         }

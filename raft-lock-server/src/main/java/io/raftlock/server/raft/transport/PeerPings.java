@@ -9,12 +9,12 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
@@ -34,17 +34,15 @@ public final class PeerPings {
     /** A peer that has not responded for this long counts as unreachable. */
     static final long UNREACHABLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /**
-     * The prefix of the client address in a response. Older versions respond with different text.
-     */
+    /** The prefix of the client address in a response. */
     private static final String CLIENT_PREFIX = "client=";
 
-    /** The extra field with which a response announces that the node accepts relay links. */
+    /** The extra field that announces relay links. Only nodes before 0.5.0 lack it. */
     private static final int RELAY_FIELD = 14;
 
-    private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
+    static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(0).build();
 
-    /** Also asks the peer to probe its links. Older versions ignore the timestamp. */
+    /** Also asks the peer to probe its links. */
     private static final PingRequest PING_WITH_PROBES =
             PingRequest.newBuilder().setSendTimestamp(1).build();
 
@@ -56,17 +54,15 @@ public final class PeerPings {
      * A peer's response to a ping.
      *
      * @param nanos when the response arrived, by {@link System#nanoTime}
-     * @param report empty if the peer's version sends none
+     * @param report empty until the peer has published one
      */
     public record Reply(long nanos, String clientAddress, Optional<PeerReport> report) {}
 
     private final ConcurrentMap<Endpoint, Reply> replies = new ConcurrentHashMap<>();
-    private final Set<Endpoint> relayingPeers = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanoTime;
     private final LinkProbes probes;
     private volatile String ownClientAddress = "";
     private volatile UnknownFieldSet ownReport = UnknownFieldSet.getDefaultInstance();
-    private volatile boolean offersRelays;
     private volatile boolean isUrgent;
     private volatile boolean isRequestingProbes;
 
@@ -82,15 +78,6 @@ public final class PeerPings {
     /** Sets the client address with which this node answers pings. */
     public void advertise(String clientAddress) {
         ownClientAddress = clientAddress;
-    }
-
-    void offerRelays() {
-        offersRelays = true;
-    }
-
-    /** Returns when the peer's last reply arrived, if it says that the peer accepts relay links. */
-    Optional<Long> relayOffer(Endpoint peer) {
-        return lastReply(peer).filter(reply -> relayingPeers.contains(peer)).map(Reply::nanos);
     }
 
     /** Sets the report with which this node answers pings. */
@@ -110,8 +97,7 @@ public final class PeerPings {
 
     /**
      * Returns the client address from the peer's last reply, or an empty optional if the peer does
-     * not respond as a member of this cluster. The address is an empty string if the peer's version
-     * does not send it.
+     * not respond as a member of this cluster.
      */
     public Optional<String> replyOf(Endpoint peer) {
         return lastReply(peer).map(Reply::clientAddress);
@@ -126,7 +112,6 @@ public final class PeerPings {
     /** Forgets former members. */
     void retain(Collection<Endpoint> peers) {
         replies.keySet().retainAll(peers);
-        relayingPeers.retainAll(peers);
     }
 
     /**
@@ -175,11 +160,9 @@ public final class PeerPings {
             // A TCP connection proves nothing: a proxy accepts one for a node that is down.
             if (lastReply(peer).isEmpty()) {
                 LOG.info("Connected to peer {}", peer);
-            }
-            if (reply.getUnknownFields().hasField(RELAY_FIELD)) {
-                relayingPeers.add(peer);
-            } else {
-                relayingPeers.remove(peer);
+                if (isOutdated(reply)) {
+                    LOG.error("Peer {} runs a release older than 0.5.0: upgrade that node", peer);
+                }
             }
             replies.put(
                     peer,
@@ -190,15 +173,19 @@ public final class PeerPings {
         }
     }
 
+    /** Whether this is a response to a ping from a node before 0.5.0. */
+    static boolean isOutdated(@Nullable Object response) {
+        return response instanceof ErrorResponse reply
+                && reply.getErrorCode() == 0
+                && !reply.getUnknownFields().hasField(RELAY_FIELD);
+    }
+
     /** Returns this node's response to a ping. In JRaft, error code 0 means success. */
     ErrorResponse ownReply() {
         return ErrorResponse.newBuilder()
                 .setErrorCode(0)
                 .setErrorMsg(CLIENT_PREFIX + ownClientAddress)
-                .setUnknownFields(
-                        offersRelays
-                                ? ownReport.toBuilder().mergeVarintField(RELAY_FIELD, 1).build()
-                                : ownReport)
+                .setUnknownFields(ownReport.toBuilder().mergeVarintField(RELAY_FIELD, 1).build())
                 .build();
     }
 

@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A node's report on its own progress. It is sent in an extra field of each ping response; older
- * versions ignore that field.
+ * A node's report on its own progress. It is sent in an extra field of each ping response.
  *
  * @param position the index of the last entry that the node has both synced and applied
  * @param delayMillis the longest recent delay in the node's work, such as syncing or applying
@@ -20,7 +19,6 @@ import java.util.stream.Collectors;
  * @param isStalled whether the node has stopped making progress, or is too slow to serve clients
  * @param leaderId the leader according to the node's Raft engine, or empty
  * @param obstacle why the node cannot grant locks even though it is the leader, or empty
- * @param condition empty if the node runs 0.3.0
  */
 public record PeerReport(
         boolean isLeader,
@@ -30,11 +28,10 @@ public record PeerReport(
         boolean isStalled,
         String leaderId,
         String obstacle,
-        Optional<Condition> condition) {
+        Condition condition) {
     private static final int REPORT_FIELD = 15;
-    private static final int NUMBER_COUNT = 5;
+    private static final int NUMBER_COUNT = 8;
     private static final int TEXT_COUNT = 2;
-    private static final int FLAG_COUNT = 3;
 
     /**
      * The rest of what decides whether a node is fit to lead.
@@ -54,17 +51,15 @@ public record PeerReport(
                         .addVarint(delayMillis)
                         .addVarint(handovers)
                         .addVarint(isStalled ? 1 : 0)
+                        .addVarint(condition.isLowOnDisk() ? 1 : 0)
+                        .addVarint(condition.isReplaying() ? 1 : 0)
+                        .addVarint(condition.reach().isPresent() ? 1 : 0)
                         .addLengthDelimited(ByteString.copyFromUtf8(leaderId))
                         .addLengthDelimited(ByteString.copyFromUtf8(obstacle));
-        // 0.3.0 ignores the values that follow.
-        if (condition.isPresent()) {
-            Optional<Set<String>> reach = condition.get().reach();
-            field.addVarint(condition.get().isLowOnDisk() ? 1 : 0)
-                    .addVarint(condition.get().isReplaying() ? 1 : 0)
-                    .addVarint(reach.isPresent() ? 1 : 0);
-            reach.orElse(Set.of())
-                    .forEach(id -> field.addLengthDelimited(ByteString.copyFromUtf8(id)));
-        }
+        condition
+                .reach()
+                .orElse(Set.of())
+                .forEach(id -> field.addLengthDelimited(ByteString.copyFromUtf8(id)));
         return UnknownFieldSet.newBuilder().addField(REPORT_FIELD, field.build()).build();
     }
 
@@ -74,6 +69,11 @@ public record PeerReport(
         if (numbers.size() < NUMBER_COUNT || texts.size() < TEXT_COUNT) {
             return Optional.empty();
         }
+        Set<String> reach =
+                texts.stream()
+                        .skip(TEXT_COUNT)
+                        .map(ByteString::toStringUtf8)
+                        .collect(Collectors.toSet());
         return Optional.of(
                 new PeerReport(
                         numbers.get(0) != 0,
@@ -83,20 +83,9 @@ public record PeerReport(
                         numbers.get(4) != 0,
                         texts.get(0).toStringUtf8(),
                         texts.get(1).toStringUtf8(),
-                        decodeCondition(
-                                numbers.subList(NUMBER_COUNT, numbers.size()),
-                                texts.subList(TEXT_COUNT, texts.size()))));
-    }
-
-    private static Optional<Condition> decodeCondition(List<Long> flags, List<ByteString> ids) {
-        if (flags.size() < FLAG_COUNT) {
-            return Optional.empty();
-        }
-        Set<String> reach = ids.stream().map(ByteString::toStringUtf8).collect(Collectors.toSet());
-        return Optional.of(
-                new Condition(
-                        flags.get(0) != 0,
-                        flags.get(1) != 0,
-                        flags.get(2) != 0 ? Optional.of(reach) : Optional.empty()));
+                        new Condition(
+                                numbers.get(5) != 0,
+                                numbers.get(6) != 0,
+                                numbers.get(7) != 0 ? Optional.of(reach) : Optional.empty())));
     }
 }

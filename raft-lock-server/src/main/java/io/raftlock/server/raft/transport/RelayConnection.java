@@ -30,6 +30,7 @@ final class RelayConnection extends SimpleChannelInboundHandler<Frame> implement
     private final RaftMessage sentType;
     private volatile boolean isBlocked;
     private @Nullable Listener listener;
+    private Runnable onHeard = () -> {};
 
     RelayConnection(Channel channel, SocketWriter writer, RaftMessage sentType) {
         this.channel = channel;
@@ -40,6 +41,11 @@ final class RelayConnection extends SimpleChannelInboundHandler<Frame> implement
     /** Hands this wire to its user. Must be called on the event loop. */
     void serve(Function<RelayWire, Listener> user) {
         listener = user.apply(this);
+    }
+
+    /** Runs the action whenever the other end sends something. Must be called on the event loop. */
+    void whenHeard(Runnable action) {
+        onHeard = action;
     }
 
     @Override
@@ -93,6 +99,7 @@ final class RelayConnection extends SimpleChannelInboundHandler<Frame> implement
         if (frame.body() instanceof BytesValue request) {
             listener.received(request.getValue().toByteArray());
         } else if (frame.body() instanceof Any response) {
+            onHeard.run();
             listener.received(response.getValue().toByteArray());
         } else if (frame.callId() != Frame.STILL_RECEIVING) {
             CloseOnError.CONNECTION_LOG.close(

@@ -21,21 +21,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Keeps a relay link to every member whose pings announce support, so that a failover needs no
- * handshake, and decides who may open one to this node. The links have their own event loop, which
- * owns this state, so they never delay Raft.
+ * Keeps a relay link to every member that answers pings, so that a failover needs no handshake, and
+ * decides who may open one to this node. The links have their own event loop, which owns this
+ * state, so they never delay Raft.
  */
 public final class RelayNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayNetwork.class);
 
     private static final long RECONNECT_MILLIS = 300;
     private static final long HANDSHAKE_TIMEOUT_MILLIS = 5_000;
+
+    /** A link that breaks this soon after a sign of life is dialed again at once. */
+    private static final long JUST_HEARD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final TransportSettings settings;
     private final RelayHost host;
@@ -44,6 +49,9 @@ public final class RelayNetwork implements AutoCloseable {
     private final EventLoopGroup loop = Sockets.loops(1, "relay-out");
     private final Bootstrap bootstrap = Sockets.client().group(loop);
     private final Map<Endpoint, Attempt> attempts = new HashMap<>();
+
+    /** When each peer was last heard on its link. Any thread may read it. */
+    private final Map<Endpoint, Long> heardNanos = new ConcurrentHashMap<>();
 
     /** When each peer's link was last seen open, by {@link System#nanoTime}. */
     private record Attempt(Channel channel, long openNanos) {}
@@ -67,10 +75,17 @@ public final class RelayNetwork implements AutoCloseable {
     /** Starts to accept links on the server, and to open them to the other members. */
     public void start(NettyRpcServer server) {
         server.acceptRelays(this);
-        settings.pings().offerRelays();
         Future<?> unused =
                 loop.scheduleWithFixedDelay(
                         this::connectMembers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns when the member last answered on its link. For use by any thread. */
+    public OptionalLong lastAnswerNanos(String memberId) {
+        return heardNanos.entrySet().stream()
+                .filter(heard -> memberIdAt.apply(heard.getKey()).equals(memberId))
+                .mapToLong(Map.Entry::getValue)
+                .findAny();
     }
 
     RelayHost host() {
@@ -98,17 +113,26 @@ public final class RelayNetwork implements AutoCloseable {
                     }
                 });
         attempts.keySet().retainAll(members);
+        heardNanos.keySet().retainAll(members);
         for (Endpoint peer : members) {
             Attempt last = attempts.get(peer);
-            Optional<Long> offeredNanos = settings.pings().relayOffer(peer);
+            Optional<Long> answeredNanos =
+                    settings.pings().lastReply(peer).map(PeerPings.Reply::nanos);
             if (last != null && last.channel().isOpen()) {
                 attempts.put(peer, new Attempt(last.channel(), System.nanoTime()));
-            } else if (offeredNanos.isPresent()
-                    && (last == null || offeredNanos.get() - last.openNanos() > 0)) {
-                // Each attempt needs a new offer, since the peer may return with an old version.
+            } else if (answeredNanos.isPresent()
+                    && (last == null
+                            || answeredNanos.get() - last.openNanos() > 0
+                            || wasJustHeard(peer))) {
+                // Each attempt needs a new answer, so that a peer that is down is not dialed.
                 attempts.put(peer, new Attempt(connect(peer), System.nanoTime()));
             }
         }
+    }
+
+    private boolean wasJustHeard(Endpoint peer) {
+        Long nanos = heardNanos.get(peer);
+        return nanos != null && System.nanoTime() - nanos < JUST_HEARD_NANOS;
     }
 
     private Channel connect(Endpoint peer) {
@@ -168,6 +192,7 @@ public final class RelayNetwork implements AutoCloseable {
                 RelayConnection wire =
                         new RelayConnection(ctx.channel(), writer, RaftMessage.RELAY_REQUEST);
                 ctx.pipeline().replace(this, null, wire);
+                wire.whenHeard(() -> heardNanos.put(peer, System.nanoTime()));
                 wire.serve(same -> host.dialed(memberIdAt.apply(peer), wire));
             } else {
                 LOG.debug(

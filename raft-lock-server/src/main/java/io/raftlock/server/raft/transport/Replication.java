@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Replication {
     /**
      * The number of the protobuf field that carries the {@link #acknowledgedIndex} in an append
-     * request. The engine and older versions ignore this field.
+     * request. The engine ignores this field.
      */
     private static final int ACKNOWLEDGED_FIELD = 100;
 

@@ -6,6 +6,7 @@ import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.LogLines;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
@@ -16,6 +17,7 @@ import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.metrics.ClusterHealth;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
+import io.raftlock.server.raft.membership.MembershipChanger;
 import io.raftlock.server.raft.storage.OfflineDirectory;
 
 import org.junit.jupiter.api.Test;
@@ -128,6 +130,49 @@ class MembershipChangeTest {
             group.awaitEqualStates();
             group.makeLeader("n4");
             assertThat(group.perform(TestGroup.acquire(session, 1, "a"))).isEqualTo(granted);
+        }
+    }
+
+    @Test
+    void aNodeThatCannotReadTheLogIsNotAdded() throws Exception {
+        try (TestGroup group = started()) {
+            startEmpty(group, "n4", group.node("n4", Formats.NEWEST - 1));
+            MembershipChange add = new MembershipChange.Add(addresses(group, "n4"));
+
+            TestGroup.await(
+                    () -> {
+                        Response answer = change(group, add);
+                        assertThat(answer).isInstanceOf(Response.Refused.class);
+                        return ((Response.Refused) answer).message().contains("upgrade it");
+                    },
+                    "n4 is refused as too old");
+
+            assertThat(membership(group).steps()).isEmpty();
+            assertThat(group.fatal).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplacementThatCannotReadTheLogGetsNoVoteUntilItIsUpgraded() throws Exception {
+        try (TestGroup group = started()) {
+            group.makeLeader("n1");
+            group.halt("n3");
+            wipe(group.data("n3"));
+            MembershipChange replace = new MembershipChange.Replace("n3", addresses(group, "n3"));
+            TestGroup.await(
+                    () -> change(group, replace) instanceof Response.ChangeAccepted, "accepted");
+            RaftGroup old = group.node("n3", Formats.NEWEST - 1);
+            try (LogLines log = new LogLines(MembershipChanger.class)) {
+                startEmpty(group, "n3", old);
+                TestGroup.await(
+                        () -> log.lines().toString().contains("upgrade it"), "the leader waits");
+            }
+            assertThat(voters(group)).containsExactly("n1", "n2");
+            assertThat(group.fatal).isEmpty();
+
+            old.halt();
+            startEmpty(group, "n3");
+            awaitVoters(group, "n1", "n2", "n3");
         }
     }
 

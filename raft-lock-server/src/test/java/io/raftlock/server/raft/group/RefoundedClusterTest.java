@@ -8,7 +8,7 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.backup.Founder;
 import io.raftlock.server.config.ConfigLoader;
-import io.raftlock.server.config.ServerConfig;
+import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.format.StateDigest;
 import io.raftlock.server.lock.Command;
@@ -136,7 +136,7 @@ class RefoundedClusterTest {
                 .hasSize(2);
     }
 
-    private ServerConfig config(TestGroup group) throws IOException {
+    private NodeConfig config(TestGroup group) throws IOException {
         StringBuilder yaml = new StringBuilder("node-id: n1\ncluster: " + group.cluster + "\n");
         yaml.append("data-dir: ").append(group.data("n1")).append("\nmembers:\n");
         for (Member member : group.members) {

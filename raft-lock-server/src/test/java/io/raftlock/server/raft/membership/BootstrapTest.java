@@ -53,7 +53,8 @@ class BootstrapTest {
                     disks.getOrDefault(
                             id, new Enrollment(State.EMPTY, "disk" + ++drawn, "", addresses()));
             running.put(
-                    id, new MemberRegistry("c", id, true, now, next -> save(id, next), () -> {}));
+                    id,
+                    new MemberRegistry("c", id, () -> true, now, next -> save(id, next), () -> {}));
         }
 
         void loseDisk(String id) {
@@ -243,7 +244,7 @@ class BootstrapTest {
                 new MemberRegistry(
                         "c",
                         "n2",
-                        true,
+                        () -> true,
                         new Enrollment(State.EMPTY, "d", "", others),
                         next -> {},
                         () -> {}));
@@ -262,7 +263,8 @@ class BootstrapTest {
                 new Enrollment(State.MEMBER, "d", "x", List.of(member("n1", "n1.test:7101", "d")))
                         .withMembers(
                                 LogPosition.of(1, 0).value(), List.of(member("n1", "a:1", "d")));
-        MemberRegistry registry = new MemberRegistry("c", "n1", true, saved, next -> {}, () -> {});
+        MemberRegistry registry =
+                new MemberRegistry("c", "n1", () -> true, saved, next -> {}, () -> {});
         assertThat(registry.saved().voters()).hasSize(1);
         assertThat(registry.saved().version()).isBetween(1L, LogPosition.of(1, 0).value() - 1);
     }
@@ -320,7 +322,7 @@ class BootstrapTest {
         nodes.start("n1");
         Enrollment other = nodes.running.get("n2").enrollment();
         nodes.running.put(
-                "n2", new MemberRegistry("other", "n2", true, other, next -> {}, () -> {}));
+                "n2", new MemberRegistry("other", "n2", () -> true, other, next -> {}, () -> {}));
         nodes.running.remove("n3");
         assertThat(nodes.turn("n1"))
                 .isInstanceOfSatisfying(

@@ -24,7 +24,7 @@ class MemberRegistryTest {
         Enrollment saved =
                 new Enrollment(Enrollment.State.MEMBER, disk, "x", MEMBERS)
                         .withMembers(10, MEMBERS);
-        return new MemberRegistry("c", id, false, saved, store, () -> {});
+        return new MemberRegistry("c", id, () -> false, saved, store, () -> {});
     }
 
     private void assertPeerIsAccepted() {

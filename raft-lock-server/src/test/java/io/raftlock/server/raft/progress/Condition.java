@@ -11,7 +11,5 @@ enum Condition {
     /** Its links carry heartbeats and votes, but no entries. */
     LOSSY_LINK,
     LOW_DISK,
-    WRONG_ADDRESS,
-    /** It never gives way, probes no links, and sends a short report or none. */
-    OLDER_RELEASE
+    WRONG_ADDRESS
 }

@@ -83,8 +83,7 @@ final class Enumeration {
             return "the healthy majority takes over too late";
         } else if (isOutageLong && confirmedKeepAlives) {
             return "a leader that confirmed keep-alives has made things worse";
-        } else if (!scenario.hasHealthyMajority()
-                || scenario.conditions().contains(Condition.OLDER_RELEASE)) {
+        } else if (!scenario.hasHealthyMajority()) {
             return "";
         } else if (last.condition != Condition.HEALTHY) {
             return "the healthy majority does not lead";

@@ -32,8 +32,7 @@ class HandoverRuleTest implements HandoverRule.Actions {
     private static PeerReport report(
             long delayMillis, int handovers, boolean isLowOnDisk, Optional<Set<String>> reach) {
         PeerReport.Condition condition = new PeerReport.Condition(isLowOnDisk, false, reach);
-        return new PeerReport(
-                false, 10, delayMillis, handovers, false, "", "", Optional.of(condition));
+        return new PeerReport(false, 10, delayMillis, handovers, false, "", "", condition);
     }
 
     private Optional<String> apply(Sample sample, Delay delay, List<Voter> others, long now) {
@@ -51,6 +50,14 @@ class HandoverRuleTest implements HandoverRule.Actions {
     private void follow(long leaderlessMillis, List<Voter> others) {
         Sample sample = new Sample(term, false, false, leaderlessMillis, false, 10, 10, 10, 10);
         apply(sample, new Delay(Stage.SYNC, 0), others, 0);
+    }
+
+    @Test
+    void aVoterWithoutAReportRanksBelowAHealthyOne() {
+        PeerReport report = report(0, 0, false, REACHES_ALL);
+        Voter unreported = new Voter("n2", true, Optional.empty(), false, 10, 0, 0);
+        Voter healthy = new Voter("n3", true, Optional.of(report), false, 10, 0, 0);
+        assertThat(Fitness.rank(List.of(unreported, healthy))).containsExactly(healthy, unreported);
     }
 
     @Test

@@ -13,13 +13,18 @@ class LeaderContactTest {
     private static final Leadership FOLLOWS = new Leadership("FOLLOWER", 7, false, "n2");
     private static final Leadership ALONE = new Leadership("FOLLOWER", 7, false, "");
 
-    private final LeaderContact contact = new LeaderContact("n1", "client port", 0);
+    private final LeaderContact contact = new LeaderContact("n1", 0);
     private OptionalLong answerNanos = OptionalLong.empty();
+    private boolean hearsRaft;
     private long nowNanos;
 
     private void step(Leadership leadership, long millis) {
         nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
-        contact.check(leadership, answerNanos, nowNanos);
+        contact.check(
+                leadership,
+                answerNanos,
+                hearsRaft ? OptionalLong.of(nowNanos) : answerNanos,
+                nowNanos);
     }
 
     private void silence(Leadership leadership, long millis) {
@@ -47,6 +52,17 @@ class LeaderContactTest {
         assertThat(contact.mark(FOLLOWS).leaderId()).isEqualTo("n2");
         answer();
         assertThat(serves(FOLLOWS)).isTrue();
+    }
+
+    @Test
+    void aRelayLinkThatAloneFallsSilentHasTimeToBeReplaced() {
+        hearsRaft = true;
+        answer();
+        silence(FOLLOWS, 5_800);
+        assertThat(serves(FOLLOWS)).isTrue();
+
+        silence(FOLLOWS, 200);
+        assertThat(serves(FOLLOWS)).isFalse();
     }
 
     @Test

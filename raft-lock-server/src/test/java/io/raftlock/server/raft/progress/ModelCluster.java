@@ -236,7 +236,7 @@ final class ModelCluster {
         }
 
         private void decide() {
-            if (isUp() && condition != Condition.OLDER_RELEASE) {
+            if (isUp()) {
                 rule.apply(view(), nowMillis);
             }
         }
@@ -279,20 +279,14 @@ final class ModelCluster {
                             delayMillis >= Fitness.STALLED_MILLIS,
                             "",
                             "",
-                            condition == Condition.OLDER_RELEASE
-                                    ? Optional.empty()
-                                    : Optional.of(
-                                            new PeerReport.Condition(
-                                                    condition == Condition.LOW_DISK,
-                                                    isReplaying(),
-                                                    reach())));
-            boolean sendsNoReport = condition == Condition.OLDER_RELEASE && number % 2 == 0;
+                            new PeerReport.Condition(
+                                    condition == Condition.LOW_DISK, isReplaying(), reach()));
             long lagMillis = Math.max(0, nowMillis - lagsFromMillis);
             published =
                     new Voter(
                             id,
                             true,
-                            sendsNoReport ? Optional.empty() : Optional.of(report),
+                            Optional.of(report),
                             condition == Condition.WRONG_ADDRESS,
                             index,
                             lagMillis,

@@ -47,8 +47,6 @@ public class PlantedHandoverBugsTest {
                 "false",
                 "handovers < Math.min(quickHandovers, MAX_BACKOFFS)",
                 "false"),
-        A_MISSING_REPORT_COUNTS_AS_HEALTHY(
-                "passes over a healthy voter", FITNESS, "return OLDER;", "return HEALTHY;"),
         A_REQUESTED_HANDOVER_TAKES_ANY_LIVE_VOTER(
                 "passes over a healthy voter",
                 FITNESS,

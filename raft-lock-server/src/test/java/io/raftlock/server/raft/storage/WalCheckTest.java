@@ -13,9 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.Random;
 
 /** Checks logs that RocksDB has written. */
@@ -89,7 +91,7 @@ class WalCheckTest {
         for (int bit = 0; bit < 8; bit++) {
             byte[] damaged = whole.clone();
             damaged[at] ^= (byte) (1 << bit);
-            assertThat(WalCheck.damageIn(damaged)).as("bit %d of byte %d", bit, at).isPresent();
+            assertThat(damageIn(damaged)).as("bit %d of byte %d", bit, at).isPresent();
         }
     }
 
@@ -114,7 +116,7 @@ class WalCheckTest {
         int last = startOfLastRecord(whole);
         for (int length = whole.length - 1; length >= last; length--) {
             byte[] cut = Arrays.copyOf(whole, length);
-            assertThat(WalCheck.damageIn(cut)).as("cut at %d", length).isEmpty();
+            assertThat(damageIn(cut)).as("cut at %d", length).isEmpty();
         }
     }
 
@@ -134,7 +136,7 @@ class WalCheckTest {
                     Arrays.fill(torn, from, (first + sector + 1) * SECTOR, (byte) 0);
                 }
             }
-            assertThat(WalCheck.damageIn(torn)).as("sectors %x", written).isEmpty();
+            assertThat(damageIn(torn)).as("sectors %x", written).isEmpty();
         }
     }
 
@@ -186,14 +188,14 @@ class WalCheckTest {
         int second = deletes + DELETE;
         byte[] torn = whole.clone();
         Arrays.fill(torn, deletes, second, (byte) 0);
-        assertThat(WalCheck.damageIn(torn)).isEmpty();
+        assertThat(damageIn(torn)).isEmpty();
 
         byte[] lost = torn.clone();
         Arrays.fill(lost, deletes - SAVED_INDEX, second, (byte) 0);
-        assertThat(WalCheck.damageIn(lost)).as("what was synced before them is lost").isPresent();
+        assertThat(damageIn(lost)).as("what was synced before them is lost").isPresent();
         byte[] followed = Arrays.copyOf(torn, torn.length + 10_000);
         System.arraycopy(whole, 0, followed, torn.length, 10_000);
-        assertThat(WalCheck.damageIn(followed)).as("more was written after them").isPresent();
+        assertThat(damageIn(followed)).as("more was written after them").isPresent();
 
         Files.write(file, torn);
         WalCheck.check(log).truncateTornWrites();
@@ -270,5 +272,10 @@ class WalCheckTest {
             }
             at = next;
         }
+    }
+
+    /** Returns the offset of the damage, if any, treating the bytes as the last file of a log. */
+    private static OptionalLong damageIn(byte[] file) {
+        return new WalCheck(ByteBuffer.wrap(file)).damage(/* hasLaterRecords= */ false);
     }
 }

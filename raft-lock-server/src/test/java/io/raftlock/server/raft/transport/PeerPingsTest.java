@@ -4,7 +4,9 @@ import static io.raftlock.server.raft.group.TestGroup.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.UnknownFieldSet;
 
 import io.raftlock.server.LogLines;
 
@@ -79,6 +81,25 @@ class PeerPingsTest {
     }
 
     @Test
+    void aPeerThatIsTooOldIsNamedOnce() {
+        PeerPings own = new PeerPings(() -> 0);
+        ErrorResponse outdated =
+                own.ownReply().toBuilder()
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .build();
+        try (LogLines log = new LogLines(PeerPings.class)) {
+            own.recordReply(new Endpoint("new", 1), own.ownReply());
+            own.recordReply(new Endpoint("old", 1), outdated);
+            own.recordReply(new Endpoint("old", 1), outdated);
+
+            assertThat(log.lines())
+                    .filteredOn(line -> !line.startsWith("Connected"))
+                    .containsExactly(
+                            "Peer old:1 runs a release older than 0.5.0: upgrade that node");
+        }
+    }
+
+    @Test
     void aPeerCountsAsConnectedOnlyOnceItHasAnswered() throws IOException {
         try (LogLines log = new LogLines(PeerPings.class.getPackageName());
                 ServerSocket proxy = silentPort()) {
@@ -99,7 +120,17 @@ class PeerPingsTest {
     @Test
     void aDelayedLeaderIsNotProbed() {
         Peer leader = start();
-        leader.pings().publish(new PeerReport(true, 1, 500, 0, false, "", "", Optional.empty()));
+        leader.pings()
+                .publish(
+                        new PeerReport(
+                                true,
+                                1,
+                                500,
+                                0,
+                                false,
+                                "",
+                                "",
+                                new PeerReport.Condition(false, false, Optional.empty())));
         Peer follower = start();
         await(() -> follower.pings().lastReply(leader.address()).isPresent(), "it is known");
         // The clock stands still, so no regular ping is due any more.

@@ -13,29 +13,28 @@ import java.util.Optional;
 import java.util.Set;
 
 class PeerReportTest {
-    private static PeerReport report(Optional<Condition> condition) {
+    private static PeerReport report(Condition condition) {
         return new PeerReport(true, 70, 300, 2, false, "n1", "why", condition);
     }
 
-    static List<Optional<Condition>> conditions() {
+    static List<Condition> conditions() {
         return List.of(
-                Optional.empty(),
-                Optional.of(new Condition(true, false, Optional.empty())),
-                Optional.of(new Condition(false, true, Optional.of(Set.of()))),
-                Optional.of(new Condition(false, false, Optional.of(Set.of("n2", "n3")))));
+                new Condition(true, false, Optional.empty()),
+                new Condition(false, true, Optional.of(Set.of())),
+                new Condition(false, false, Optional.of(Set.of("n2", "n3"))));
     }
 
     @ParameterizedTest
     @MethodSource("conditions")
-    void aReportIsDecodedAsItWasEncoded(Optional<Condition> condition) {
+    void aReportIsDecodedAsItWasEncoded(Condition condition) {
         assertThat(PeerReport.decode(report(condition).encode())).contains(report(condition));
     }
 
     @Test
-    void theValuesThatOlderNodesReadComeFirst() {
-        var field = report(conditions().get(3)).encode().getField(15);
+    void theValuesKeepTheirPlaces() {
+        var field = report(conditions().get(2)).encode().getField(15);
 
-        assertThat(field.getVarintList()).startsWith(1L, 70L, 300L, 2L, 0L);
+        assertThat(field.getVarintList()).containsExactly(1L, 70L, 300L, 2L, 0L, 0L, 0L, 1L);
         assertThat(field.getLengthDelimitedList())
                 .map(text -> text.toStringUtf8())
                 .startsWith("n1", "why");

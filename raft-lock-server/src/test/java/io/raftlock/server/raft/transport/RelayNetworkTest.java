@@ -16,7 +16,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
-import io.raftlock.server.config.ServerConfig.Tls;
+import io.raftlock.server.config.NodeConfig.Tls;
 import io.raftlock.server.relay.RelayHost;
 import io.raftlock.server.relay.RelayWire;
 import io.raftlock.server.tls.NodeTls;
@@ -65,7 +65,7 @@ class RelayNetworkTest {
         cleanUps.forEach(Runnable::run);
     }
 
-    /** Accepts nodes of its cluster, and those that are too old to say. */
+    /** Accepts nodes of its cluster, and those that do not say. */
     private record ClusterName(String own, boolean acceptsAnyCaller) implements Introductions {
         @Override
         public String checkCaller(String introduction) {
@@ -315,7 +315,7 @@ class RelayNetworkTest {
     }
 
     @Test
-    void aPeerIsDialedOnceForEachPingThatAnnouncesSupport() throws Exception {
+    void aPeerIsDialedOnceForEachAnswerToAPing() throws Exception {
         Node node = start(TransportSecurity.PLAIN);
         PeerPings pings = node.settings.pings();
         try (ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -325,10 +325,7 @@ class RelayNetworkTest {
             port.setSoTimeout(1_000 * Patience.SECONDS);
             port.accept().close();
 
-            // It may return with an older version, which would log each attempt as an error.
             port.setSoTimeout(1_000);
-            assertThatThrownBy(port::accept).isInstanceOf(SocketTimeoutException.class);
-            pings.recordReply(peer, new PeerPings(System::nanoTime).ownReply());
             assertThatThrownBy(port::accept).isInstanceOf(SocketTimeoutException.class);
         }
     }

@@ -3,7 +3,6 @@ package io.raftlock.harness.cluster;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.MembershipChange;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.tls.TlsClient;
@@ -33,8 +32,6 @@ public final class ClusterOperator {
     private static final Duration ANSWER_BOUND = Duration.ofSeconds(10);
 
     private static final Duration CONNECT_BOUND = Duration.ofSeconds(1);
-    private static final Request.Hello HELLO =
-            new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.NEWEST_VERSION);
     private static final long POLL_NANOS = 50_000_000;
     private static final long ASK_AGAIN_NANOS = 500_000_000;
 
@@ -179,7 +176,7 @@ public final class ClusterOperator {
     }
 
     private CompletableFuture<NodeConnection> connect(String endpoint) {
-        return NodeConnection.connect(endpoint, CONNECT_BOUND, HELLO, tls);
+        return NodeConnection.connect(endpoint, CONNECT_BOUND, NodeConnection.HELLO, tls);
     }
 
     private static CompletableFuture<Response> ask(

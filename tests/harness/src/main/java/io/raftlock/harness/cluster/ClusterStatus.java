@@ -68,7 +68,7 @@ public record ClusterStatus(int asked, List<NodeStatus> nodes) {
     private static Optional<NodeStatus> ofNode(
             String endpoint, Duration timeout, @Nullable TlsClient tls) {
         try (NodeConnection connection =
-                NodeConnection.open(endpoint, timeout, NodeConnection.OLDEST, tls)) {
+                NodeConnection.open(endpoint, timeout, NodeConnection.HELLO, tls)) {
             return connection.call(new Request.Status()) instanceof NodeStatus status
                     ? Optional.of(status)
                     : Optional.empty();

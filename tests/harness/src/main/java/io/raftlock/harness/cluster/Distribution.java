@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,7 +25,7 @@ public record Distribution(Path jar) {
 
     private static final Pattern JAR =
             Pattern.compile("raft-lock-server-[0-9.]+(-SNAPSHOT)?\\.jar");
-    private static final String DEFAULT_FOLDER = "raft-lock-server/target";
+    private static final String DEFAULT_FOLDER = "raft-lock-cli/target";
 
     /**
      * Finds the jar that the build has made.
@@ -38,7 +37,7 @@ public record Distribution(Path jar) {
                 .orElseThrow(
                         () ->
                                 new IllegalStateException(
-                                        "no built node in %s: package raft-lock-server first"
+                                        "no built node in %s: package raft-lock-cli first"
                                                 .formatted(folder())));
     }
 
@@ -65,24 +64,6 @@ public record Distribution(Path jar) {
     private static Path folder() {
         String byDefault = SourceTree.file(DEFAULT_FOLDER).toString();
         return Path.of(System.getProperty(FOLDER_PROPERTY, byDefault)).toAbsolutePath().normalize();
-    }
-
-    /** Whether this build has the command {@code history}, which older ones lack. */
-    public boolean hasLockHistory() {
-        return hasClass("io/raftlock/cli/HistoryCommand");
-    }
-
-    /** Whether this build serves Redisson's locks, which older ones refuse. */
-    public boolean servesRedisson() {
-        return hasClass("io/raftlock/server/redis/OtherSentinels");
-    }
-
-    private boolean hasClass(String name) {
-        try (JarFile classes = new JarFile(jar.toFile())) {
-            return classes.getEntry(name + ".class") != null;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Returns a command of {@code raft-lock} for that cluster, to which options can be added. */

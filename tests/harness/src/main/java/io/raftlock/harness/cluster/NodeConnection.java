@@ -7,7 +7,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.raftlock.connection.Connection;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -36,8 +35,8 @@ public final class NodeConnection implements AutoCloseable {
     private static final EventLoopGroup IO =
             new NioEventLoopGroup(1, new DefaultThreadFactory("node-connections", true));
 
-    static final Request.Hello OLDEST =
-            new Request.Hello(ProtocolLimits.VERSION, ProtocolLimits.VERSION);
+    static final Request.Hello HELLO =
+            new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
 
     private final BlockingQueue<Push> pushes = new LinkedBlockingQueue<>();
     private final Connection connection;
@@ -47,10 +46,14 @@ public final class NodeConnection implements AutoCloseable {
     public record Push(Response response, long nanos) {}
 
     private NodeConnection(Request.Hello hello, Duration bound) {
-        connection =
-                new Connection(
-                        IO.next(), hello, push -> pushes.add(new Push(push, System.nanoTime())));
+        connection = new Connection(IO.next(), hello, this::pushed);
         this.bound = bound;
+    }
+
+    private void pushed(Response push) {
+        if (!(push instanceof Response.Route || push instanceof Response.ClusterIdentity)) {
+            pushes.add(new Push(push, System.nanoTime()));
+        }
     }
 
     /**
@@ -60,7 +63,7 @@ public final class NodeConnection implements AutoCloseable {
      * @param bound on connecting, and on each {@link #call}
      */
     public static CompletableFuture<NodeConnection> connect(String endpoint, Duration bound) {
-        return connect(endpoint, bound, OLDEST, null);
+        return connect(endpoint, bound, HELLO, null);
     }
 
     /**
@@ -109,12 +112,10 @@ public final class NodeConnection implements AutoCloseable {
      * @throws IOException if it does not succeed in time
      */
     public static NodeConnection open(String endpoint, Duration bound) throws IOException {
-        return open(endpoint, bound, OLDEST, null);
+        return open(endpoint, bound, HELLO, null);
     }
 
-    /**
-     * As {@link #open(String, Duration)}, with a version, a login and TLS of the caller's choice.
-     */
+    /** As {@link #open(String, Duration)}, with a login and TLS of the caller's choice. */
     public static NodeConnection open(
             String endpoint, Duration bound, Request.Hello hello, @Nullable TlsClient tls)
             throws IOException {
@@ -180,7 +181,7 @@ public final class NodeConnection implements AutoCloseable {
         return expected.cast(answer);
     }
 
-    /** Returns the queue of pushes, the oldest first; callers take from it. */
+    /** Returns the queue of pushes other than routes, the oldest first; callers take from it. */
     public BlockingQueue<Push> pushes() {
         return pushes;
     }

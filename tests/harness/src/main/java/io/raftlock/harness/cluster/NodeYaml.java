@@ -3,7 +3,10 @@ package io.raftlock.harness.cluster;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The configuration file of a node. */
+/**
+ * The configuration file of a node. Unless told otherwise, it may bootstrap, and is open if it has
+ * no TLS.
+ */
 public final class NodeYaml {
     private NodeYaml() {}
 
@@ -74,7 +77,19 @@ public final class NodeYaml {
             line(yaml, "    client: " + member.clientAddress());
         }
         more.forEach(each -> line(yaml, each));
+        if (lacks(more, "bootstrap:")) {
+            line(yaml, "bootstrap: true");
+        }
+        if (!node.raftAddress().startsWith("127.")
+                && lacks(more, "tls:")
+                && lacks(more, "insecure:")) {
+            line(yaml, "insecure: true");
+        }
         return yaml.toString();
+    }
+
+    private static boolean lacks(List<String> lines, String key) {
+        return lines.stream().noneMatch(line -> line.startsWith(key));
     }
 
     private static void line(StringBuilder yaml, String text) {

@@ -4,7 +4,6 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.harness.host.Unchecked;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.NodeStatus;
@@ -181,10 +180,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Returns 0 if the node does not answer. */
     private static long appliedIndex(NodeProcess node) {
-        Request.Hello hello =
-                new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
         try (NodeConnection connection =
-                NodeConnection.open(node.spec().clientAddress(), ANSWER_BOUND, hello, null)) {
+                NodeConnection.open(node.spec().clientAddress(), ANSWER_BOUND)) {
             return connection.call(new Request.DescribeProgress())
                             instanceof Response.Progress progress
                     ? progress.appliedIndex()

@@ -11,12 +11,14 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftlock.protocol.FramePipeline;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,8 +34,8 @@ public final class ScriptedNode implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
     private final Channel listener;
 
-    /** Starts the node on a free port. */
-    public ScriptedNode(Function<Request, Optional<Response>> script) {
+    /** Starts the node on a free port. It sends these pushes before it answers Hello. */
+    public ScriptedNode(Function<Request, Optional<Response>> script, Response... pushes) {
         listener =
                 new ServerBootstrap()
                         .group(eventLoop)
@@ -44,7 +46,8 @@ public final class ScriptedNode implements AutoCloseable {
                                     protected void initChannel(Channel channel) {
                                         connections.add(channel);
                                         FramePipeline.addServerHandlers(channel.pipeline());
-                                        channel.pipeline().addLast(new Answers(script));
+                                        channel.pipeline()
+                                                .addLast(new Answers(script, List.of(pushes)));
                                     }
                                 })
                         .bind("127.0.0.1", 0)
@@ -58,7 +61,7 @@ public final class ScriptedNode implements AutoCloseable {
                 request ->
                         Optional.of(
                                 request instanceof Request.Hello
-                                        ? new Response.Welcome(1, "n1")
+                                        ? new Response.Welcome(ProtocolLimits.NEWEST_VERSION, "n1")
                                         : answer));
     }
 
@@ -79,13 +82,23 @@ public final class ScriptedNode implements AutoCloseable {
 
     private static final class Answers extends SimpleChannelInboundHandler<RequestFrame> {
         private final Function<Request, Optional<Response>> script;
+        private final List<Response> pushes;
 
-        Answers(Function<Request, Optional<Response>> script) {
+        Answers(Function<Request, Optional<Response>> script, List<Response> pushes) {
             this.script = script;
+            this.pushes = pushes;
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, RequestFrame frame) {
+            if (frame.request() instanceof Request.Hello) {
+                // Any node claims to lead, so that the script gets to answer each request.
+                ctx.write(
+                        new ResponseFrame(
+                                ResponseFrame.PUSH, new Response.Route(1, "", true, false)));
+                pushes.forEach(
+                        push -> ctx.writeAndFlush(new ResponseFrame(ResponseFrame.PUSH, push)));
+            }
             script.apply(frame.request())
                     .ifPresent(
                             answer -> ctx.writeAndFlush(new ResponseFrame(frame.callId(), answer)));

@@ -94,7 +94,7 @@ public enum Mutation {
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
     A_RESTORED_CLUSTER_SERVES_AT_ONCE(
-            "backup/FirstState", "members, graceMillis(copy));", "members, 0);"),
+            "backup/FirstState", "epochBase, graceMillis,", "epochBase, 0,"),
     TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY(
             "backup/FirstState",
             "return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));",

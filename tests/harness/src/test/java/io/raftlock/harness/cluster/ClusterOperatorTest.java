@@ -36,7 +36,7 @@ class ClusterOperatorTest {
                     request ->
                             Optional.of(
                                     switch (request.kind()) {
-                                        case HELLO -> new Response.Welcome(2, "n2");
+                                        case HELLO -> new Response.Welcome(6, "n2");
                                         case DESCRIBE_MEMBERSHIP ->
                                                 membership(1, MemberState.VOTER);
                                         default -> new Response.NotLeader(leader.address());
@@ -106,7 +106,7 @@ class ClusterOperatorTest {
     private Optional<Response> answer(Request request) {
         return Optional.of(
                 switch (request.kind()) {
-                    case HELLO -> new Response.Welcome(2, "n1");
+                    case HELLO -> new Response.Welcome(6, "n1");
                     case DESCRIBE_MEMBERSHIP -> membership;
                     case CHANGE_MEMBERSHIP -> {
                         assertThat(request)

@@ -62,7 +62,7 @@ class NodeConnectionTest {
                 new ScriptedNode(
                         request ->
                                 request instanceof Request.Hello
-                                        ? Optional.of(new Response.Welcome(1, "n1"))
+                                        ? Optional.of(new Response.Welcome(6, "n1"))
                                         : Optional.empty());
         try (NodeConnection connection = NodeConnection.open(node.address(), BOUND)) {
             CompletableFuture<Void> closed = new CompletableFuture<>();

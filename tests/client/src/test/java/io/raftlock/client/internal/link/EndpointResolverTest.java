@@ -3,6 +3,7 @@ package io.raftlock.client.internal.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.client.SimulatedLoop;
+import io.raftlock.io.NameLookups;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class EndpointResolverTest {
     }
 
     /** Keeps each answer by the very letters of the name, and for good. */
-    private static final class CachingService implements EndpointResolver.NameService {
+    private static final class CachingService implements NameLookups.Service {
         private final Map<String, InetAddress[]> kept = new HashMap<>();
         private InetAddress[] now = {A};
         private boolean tellsCapitals;

@@ -7,6 +7,8 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftlock.client.Patience;
+import io.raftlock.io.HostPort;
+import io.raftlock.io.NameLookups;
 import io.raftlock.protocol.ResponseFrame;
 
 import org.junit.jupiter.api.AfterEach;
@@ -63,15 +65,13 @@ class NettyTransportTest {
     }
 
     private void connect(
-            String host,
-            EndpointResolver.NameService names,
-            ChannelFactory<SocketChannel> sockets) {
+            String host, NameLookups.Service names, ChannelFactory<SocketChannel> sockets) {
         transport = new NettyTransport(loop, "test-lookup", null, names, sockets);
-        Address address = new Address(host, server.getLocalPort());
+        HostPort address = new HostPort(host, server.getLocalPort());
         loop.execute(() -> transport.connect(address, new Recorder()));
     }
 
-    private void connect(String host, EndpointResolver.NameService names) {
+    private void connect(String host, NameLookups.Service names) {
         connect(host, names, NioSocketChannel::new);
     }
 

@@ -1,0 +1,23 @@
+package io.raftlock.cli;
+
+import picocli.CommandLine.Parameters;
+
+import java.util.List;
+
+/** The base class of commands that show one lock. */
+abstract class LockViewCommand extends LeaderCommand {
+    @Parameters(
+            paramLabel = "LOCK",
+            converter = LockNameConverter.class,
+            description = "Name of the lock.")
+    String name = "";
+
+    abstract List<String> lines(LockView view);
+
+    @Override
+    final int run(LeaderCalls leader) throws InterruptedException {
+        LockView view = LockView.fetchWithStoredState(leader, cluster.adminSecretIfAny(), name);
+        output.print(view.json(), lines(view));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftlock.io;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/** Reads a small file that a user has named. The path may be wrong, or name a pipe or a device. */
+public final class UserFile {
+    /** Leaves room for a bundle of all public CAs. */
+    public static final int MAX_MIB = 4;
+
+    private UserFile() {}
+
+    /**
+     * Returns the file's contents.
+     *
+     * @throws IllegalArgumentException with the file's name and what is wrong with it
+     */
+    public static byte[] read(Path file) {
+        return read(file, MAX_MIB, problem -> new IllegalArgumentException(file + " " + problem));
+    }
+
+    /**
+     * Returns the file's contents.
+     *
+     * @param error turns a phrase such as "does not exist" into the exception to throw
+     */
+    public static byte[] read(Path file, int maxMib, Function<String, RuntimeException> error) {
+        if (Files.isDirectory(file)) {
+            throw error.apply("is a directory, expected a file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] contents = in.readNBytes(maxMib << 20);
+            if (in.read() >= 0) {
+                throw error.apply("is larger than %d MiB: check the path".formatted(maxMib));
+            }
+            return contents;
+        } catch (NoSuchFileException missing) {
+            throw error.apply("does not exist");
+        } catch (IOException unreadable) {
+            throw error.apply(
+                    "cannot be read (%s): give read access to the user that runs this process, also on its directory"
+                            .formatted(unreadable.getClass().getSimpleName()));
+        }
+    }
+}
