@@ -44,40 +44,43 @@
     <url>${repository.url}</url>
   </scm>
   <properties>
-    <archunit.version>1.4.2</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- JaCoCo puts its agent here, unless it is skipped. -->
     <argLine/>
     <assertj.version>3.27.7</assertj.version>
-    <axe.version>4.10.2</axe.version>
+    <axe.version>4.14.1</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- See maven-antrun-plugin. The sources are patterns relative to the top folder. -->
     <bundle.files>${project.build.finalName}.jar</bundle.files>
     <bundle.sources>pom.xml</bundle.sources>
-    <!-- For its copy of ASM. The version that AssertJ brings. -->
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <h2.version>2.3.232</h2.version>
+    <!-- For its copy of ASM. -->
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <!-- Version 2 has another layout, which would change most files and every planted bug's patch. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
+    <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <jacoco.skip>true</jacoco.skip>
     <javax-inject.version>1</javax-inject.version>
     <jctools.version>4.0.7</jctools.version>
+    <!-- From 1.10 on, jqwik forbids use by AI agents, and prints instructions for them among the test results. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jraft.version>1.4.1</jraft.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
-    <kubernetes-model.version>7.4.0</kubernetes-model.version>
+    <junit.version>6.1.3</junit.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <!-- "none" in a module that bundles only raft-lock's own code. -->
     <licenses.phase>prepare-package</licenses.phase>
     <logback.version>1.6.10</logback.version>
-    <mariadb-client.version>3.5.11</mariadb-client.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <mariadb-client.version>4.0.0</mariadb-client.version>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- True in modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven-resolver.version>2.0.27</maven-resolver.version>
-    <maven3.version>3.9.11</maven3.version>
+    <maven3.version>3.10.3</maven3.version>
     <maven4.version>4.0.0-rc-5</maven4.version>
     <metrics.version>4.2.40</metrics.version>
     <micrometer.version>1.18.1</micrometer.version>
@@ -86,7 +89,7 @@
     <!-- Published poms name the first version, and the build uses the second: see the profile newest-netty. -->
     <netty-oldest.version>4.1.142.Final</netty-oldest.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- What only the owner knows, and Maven Central demands: see docs/internals/releases.md. -->
     <owner.email/>
     <owner.name/>
@@ -98,22 +101,22 @@
     <protobuf.version>3.25.9</protobuf.version>
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
-    <reactor.version>3.6.18</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <redisson.version>3.52.0</redisson.version>
     <repository.url/>
     <!-- The version of raft-lock. -->
     <revision>0.6.0</revision>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
-    <selenium.version>4.35.0</selenium.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <selenium.version>4.55.0</selenium.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
     <!-- How many schedules SimulationTest runs. -->
     <simulation.schedules>500</simulation.schedules>
-    <sisu.version>1.0.1</sisu.version>
+    <sisu.version>1.1.2</sisu.version>
+    <skipITs>${skipTests}</skipITs>
     <skipTests>false</skipTests>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- The version that Jackson brings for the tests. -->
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The oldest minor version that the starter supports, and its version of Spring. -->
     <spring-boot-oldest.version>3.2.12</spring-boot-oldest.version>
     <spring-oldest.version>6.1.15</spring-oldest.version>
@@ -134,7 +137,6 @@
     <test.pages/>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
-    <warnings.fail>true</warnings.fail>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -207,7 +209,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -275,6 +277,11 @@
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
   <build>
@@ -283,19 +290,19 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -306,20 +313,20 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.3</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.3</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -330,7 +337,7 @@
           <!-- For modules that bundle their dependencies, with plugins that do not check whether anything has changed. -->
           <!-- Such a module lists this plugin last, and skips the others if bundle.current is true. -->
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <!-- Each library needs a file licenses/PREFIX.txt, where its jar is named PREFIX-*.jar. -->
@@ -413,31 +420,31 @@
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <configuration>
             <skip>${bundle.current}</skip>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
-          <version>1.14</version>
+          <version>1.15</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -447,10 +454,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.6.3,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requirePluginVersions/>
                 <dependencyConvergence/>
@@ -473,7 +480,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -502,7 +509,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>properties-maven-plugin</artifactId>
-        <version>1.2.1</version>
+        <version>1.5.0</version>
         <executions>
           <execution>
             <id>unlinted-tests</id>
@@ -520,9 +527,8 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
-          <failOnWarning>${warnings.fail}</failOnWarning>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -565,7 +571,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- The default would also run an integration test whose name begins with Test. -->
           <includes>
@@ -586,7 +592,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.jit} ${test.pages}</argLine>
           <forkCount>${test.forks}</forkCount>
@@ -612,7 +618,7 @@
       <plugin>
         <groupId>org.jacoco</groupId>
         <artifactId>jacoco-maven-plugin</artifactId>
-        <version>0.8.14</version>
+        <version>0.8.16</version>
         <executions>
           <execution>
             <id>agent</id>
@@ -654,7 +660,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <goals>
@@ -668,7 +674,7 @@
                 <d>com.deque.html.axe-core:selenium</d>
                 <d>com.google.errorprone:error_prone_annotations</d>
                 <d>com.h2database:h2</d>
-                <d>com.tngtech.archunit:archunit-junit5</d>
+                <d>com.tngtech.archunit:archunit-junit6</d>
                 <d>io.dropwizard.metrics:metrics-core</d>
                 <d>io.netty:*</d>
                 <d>io.raftlock:*:pom</d>
@@ -730,26 +736,6 @@
           </dependency>
         </dependencies>
       </dependencyManagement>
-    </profile>
-    <profile>
-      <!-- Newer compilers warn of more, and of what is in the JDK 17 that the code is written for. -->
-      <id>newer-than-jdk-17</id>
-      <activation>
-        <jdk>[18,)</jdk>
-      </activation>
-      <properties>
-        <warnings.fail>false</warnings.fail>
-      </properties>
-    </profile>
-    <profile>
-      <!-- No version of the formatter runs on both JDK 17 and 25. These two format this code alike. -->
-      <id>formatter-for-jdk-25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <google-java-format.version>1.30.0</google-java-format.version>
-      </properties>
     </profile>
     <profile>
       <!-- What scripts/test runs: all static checks, the tests that are not slow, and one failover. -->
@@ -968,7 +954,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -1000,7 +986,7 @@
                   <bottom>Licensed under the Apache License, Version 2.0.</bottom>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <doclint>all,-missing</doclint>
-                  <failOnWarnings>${warnings.fail}</failOnWarnings>
+                  <failOnWarnings>true</failOnWarnings>
                   <legacyMode>true</legacyMode>
                   <quiet>true</quiet>
                   <skip>${maven.deploy.skip}</skip>

@@ -61,7 +61,7 @@
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>6.6.0.RELEASE</version>
+      <version>6.9.0.RELEASE</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,5 +1,5 @@
 # In the unpacked archive: docker build -t raft-lock .
-FROM eclipse-temurin:17-jre-noble
+FROM eclipse-temurin:25-jre-noble
 
 RUN groupadd --gid 10001 raft-lock \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/raft-lock raft-lock \

@@ -254,7 +254,7 @@
               <target>
                 <delete dir="${project.build.directory}/glibc"/>
                 <zip destfile="${project.build.directory}/glibc/${rocksdb.jar}" filesonly="true">
-                  <zipfileset excludes="*-musl.so,*.jnilib,*.dll" src="${org.rocksdb:rocksdbjni:jar}"/>
+                  <zipfileset excludes="*-musl.so,*-linux32.so,*.jnilib,*.dll" src="${org.rocksdb:rocksdbjni:jar}"/>
                 </zip>
               </target>
             </configuration>

@@ -41,7 +41,7 @@
     <dependency>
       <groupId>com.mysql</groupId>
       <artifactId>mysql-connector-j</artifactId>
-      <version>9.7.0</version>
+      <version>26.10.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

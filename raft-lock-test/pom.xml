@@ -10,6 +10,8 @@
   <name>raft-lock-test</name>
   <description>Clusters for tests of programs that use locks, and a JUnit extension.</description>
   <properties>
+    <!-- The extension also works with JUnit 5. The consumer tests run it on the newest version. -->
+    <junit.version>5.14.5</junit.version>
     <licenses.phase>none</licenses.phase>
     <module.name>io.raftlock.test</module.name>
   </properties>

@@ -37,22 +37,13 @@ update_apt() {
     apt-get -qq update >/dev/null
 }
 
-# Finds the tools for a build, and installs missing ones if possible.
+# Finds the tools for a build, and installs a missing JDK if possible. The build checks Maven's version.
 require_build_tools() {
-    local jdk=openjdk-17-jdk-headless updated=false
-    if ! find_java javac; then
-        update_apt && updated=true
-        apt-cache show "$jdk" >/dev/null 2>&1 || jdk=default-jdk-headless
-        install_with_apt "$jdk" || true
-        find_java javac || fail "needs a JDK $min_java or newer:" \
-            "install one (apt-get install default-jdk-headless) or set JAVA_HOME"
-    fi
-    if ! command -v mvn >/dev/null; then
-        $updated || update_apt || true
-        install_with_apt maven || true
-        command -v mvn >/dev/null || fail "needs Maven 3.6.3 or newer:" \
-            "install it (apt-get install maven) and have mvn on the PATH"
-    fi
+    local jdk=openjdk-$min_java-jdk-headless
+    find_java javac || { update_apt && install_with_apt "$jdk" && find_java javac; } ||
+        fail "needs a JDK $min_java or newer: install one (apt-get install $jdk) or set JAVA_HOME"
+    command -v mvn >/dev/null ||
+        fail "needs Maven 3.10 or newer: get it from maven.apache.org and put mvn on the PATH"
 }
 
 # Installs missing tools for fault injection if possible. The chaos tests leave out the faults whose

@@ -3,7 +3,7 @@
 
 scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=$(dirname "$scripts")
-min_java=17
+min_java=25
 
 # Whether the script was only asked for its help. Then nothing is installed, and old builds will do.
 for_help=false
@@ -32,23 +32,20 @@ jdk_version() {
 }
 
 # Finds a Java that is new enough and has the given program (java or javac). Sets JAVA_HOME to it, and
-# java to the command that runs it, with options that keep newer versions from warning of libraries with
+# java to the command that runs it, with options that keep it from warning of libraries with
 # native code. Looks at JAVA_HOME first, then on the PATH, then in the usual folder.
 find_java() {
-    local program=$1 home on_path java_version
+    local program=$1 home on_path
     on_path=$(command -v "$program" || true)
     if [[ -n $on_path ]]; then
         on_path=$(dirname "$(dirname "$(readlink -f "$on_path")")")
     fi
     for home in "${JAVA_HOME:-}" "$on_path" /usr/lib/jvm/*; do
         if [[ -n $home && -x $home/bin/$program ]]; then
-            java_version=$(jdk_version "$home")
-            if ((java_version >= min_java)); then
+            if (($(jdk_version "$home") >= min_java)); then
                 export JAVA_HOME=$home
-                java=("$home/bin/java")
-                if ((java_version >= 24)); then
-                    java+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-                fi
+                # shellcheck disable=SC2034 # The scripts use it.
+                java=("$home/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
                 return 0
             fi
         fi
@@ -59,7 +56,7 @@ find_java() {
 # Finds Java, to run what is built already.
 require_java() {
     find_java java || fail "needs Java $min_java or newer:" \
-        "install it (apt-get install default-jre-headless) or set JAVA_HOME"
+        "install it (apt-get install openjdk-$min_java-jre-headless) or set JAVA_HOME"
 }
 
 # Prints the jar of a module, if it is built: the newest, as a build leaves those of other versions.

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Works under a lock, and survives the loss of a node. Copy the class RaftLock. It needs Node 18 and no packages.
+// Works under a lock, and survives the loss of a node. Copy the class RaftLock. It needs Node 26 and no packages.
 //
 //     RAFT_LOCK_URLS=http://127.0.0.1:7601,http://127.0.0.1:7602 ./lock.mjs nightly-report
 //

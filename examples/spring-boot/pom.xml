@@ -14,7 +14,7 @@
   <properties>
     <!-- The tests end before the optimizing compiler pays off. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <raft-lock.version>0.6.0</raft-lock.version>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>

@@ -11,6 +11,8 @@
   <name>raft-lock-maven-resolver</name>
   <description>Named locks for builds that share a local Maven repository.</description>
   <properties>
+    <!-- Maven parses these classes itself, and older versions of 3.9 cannot read those of Java 25. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <module.name>io.raftlock.maven.resolver</module.name>
   </properties>
   <dependencies>

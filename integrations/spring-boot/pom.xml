@@ -11,6 +11,8 @@
   <name>raft-lock-spring-boot-starter</name>
   <description>Spring Boot: the client from properties, health, metrics and locked methods.</description>
   <properties>
+    <!-- Spring parses these classes itself, and the versions in Boot 3.2 and 3.3 cannot read those of Java 25. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <module.name>io.raftlock.spring.boot</module.name>
     <test.forks>2</test.forks>
   </properties>
@@ -56,7 +58,7 @@
       <!-- Hibernate's classes refer to these annotations, and javac warns if they are missing. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <version>3.55.1</version>
+      <version>4.5.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -72,13 +74,13 @@
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
-      <version>3.5.19</version>
+      <version>3.6.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis-spring</artifactId>
-      <version>3.0.5</version>
+      <version>3.0.6</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -410,39 +412,6 @@
               <execution>
                 <id>spring-boot-2.6</id>
                 <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Virtual threads need Java 21, which may be newer than the JDK of the build. -->
-      <id>virtual-threads</id>
-      <activation>
-        <property>
-          <name>env.RAFT_LOCK_TEST_NEW_JDK</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>virtual-threads</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <jvm>${env.RAFT_LOCK_TEST_NEW_JDK}/bin/java</jvm>
-                  <reportsDirectory>${project.build.directory}/virtual-threads-reports</reportsDirectory>
-                  <reportNameSuffix>virtual-threads</reportNameSuffix>
-                  <includes combine.self="override">
-                    <include>**/ShutdownMatrixTest.java</include>
-                    <include>**/TransactionMatrixTest.java</include>
-                  </includes>
-                </configuration>
               </execution>
             </executions>
           </plugin>

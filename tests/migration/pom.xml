@@ -135,7 +135,7 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-redis</artifactId>
-      <version>3.5.3</version>
+      <version>3.5.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -11,6 +11,8 @@
   <name>raft-lock-spring-boot-4-tests</name>
   <description>Tests of the starter with Spring Boot 4.</description>
   <properties>
+    <!-- It compiles the starter's tests. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.forks>2</test.forks>
   </properties>
@@ -199,38 +201,6 @@
                 <include>**/LockedTest.java</include>
               </includes>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Virtual threads need Java 21, which may be newer than the JDK of the build. -->
-      <id>virtual-threads</id>
-      <activation>
-        <property>
-          <name>env.RAFT_LOCK_TEST_NEW_JDK</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>virtual-threads</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <jvm>${env.RAFT_LOCK_TEST_NEW_JDK}/bin/java</jvm>
-                  <reportsDirectory>${project.build.directory}/virtual-threads-reports</reportsDirectory>
-                  <reportNameSuffix>virtual-threads</reportNameSuffix>
-                  <includes combine.self="override">
-                    <include>**/ShutdownMatrixTest.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -160,14 +160,12 @@ class LifecycleIT {
         }
     }
 
-    /** As scripts/raft-lock has them: without these, newer JVMs warn on the error output. */
+    /** As scripts/raft-lock has them: without these, the JVM warns on the error output. */
     private static List<String> jvmFlags() {
-        return Runtime.version().feature() < 24
-                ? List.of("-Xmx192m")
-                : List.of(
-                        "-Xmx192m",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow");
+        return List.of(
+                "-Xmx192m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow");
     }
 
     private record Refusal(int exitCode, String output) {

@@ -25,11 +25,14 @@ import io.raftlock.protocol.Response;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -39,6 +42,7 @@ class LockHistoryIT {
     private static final Duration BOUND = Patience.LONG;
     private static final Duration SHORT_TTL = Duration.ofSeconds(1);
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final LoopbackPorts PORTS = new LoopbackPorts();
 
     @Test
     void aLeaderThatMissedALossReportsItAfterAllNodesWereKilled() throws Exception {
@@ -48,11 +52,8 @@ class LockHistoryIT {
     private void run(ProcessCluster cluster) throws IOException {
         NodeProcess away = cluster.awaitFollower(BOUND);
         away.kill();
-        String api = "127.0.0.1:" + new LoopbackPorts().next();
-        Files.writeString(
-                away.spec().configFile(),
-                "\napi-address: " + api + "\n",
-                StandardOpenOption.APPEND);
+        Map<NodeProcess, String> apis = new HashMap<>();
+        cluster.nodes().forEach(node -> apis.put(node, addApi(node)));
         JsonNode before;
         try (RaftLockClient next = ClusterRun.client(cluster, BOUND)) {
             before = loseAndPassOn(cluster, next);
@@ -64,13 +65,38 @@ class LockHistoryIT {
         killAllAndRestart(cluster, away);
 
         assertThat(ownHolds(away)).as("the leader skipped these holds by a snapshot").isEmpty();
-        assertThat(awaitBothHolds(() -> AdminPage.read(api, "/v1/history?name=" + NAME)))
-                .isEqualTo(before);
+        assertThat(awaitBothHolds(() -> historyOverHttp(apis.get(away)))).isEqualTo(before);
         assertThat(awaitBothHolds(() -> Optional.of(history(cluster, "--json")))).isEqualTo(before);
         assertThat(history(cluster).lines())
                 .satisfiesOnlyOnce(
                         line -> assertThat(line).contains("LOST, session expired", "paused"))
                 .satisfiesOnlyOnce(line -> assertThat(line).contains("released"));
+
+        List<NodeProcess> followers =
+                cluster.nodes().stream().filter(node -> !node.equals(away)).toList();
+        cluster.awaitAgreement();
+        followers.getLast().kill();
+        assertThat(awaitBothHolds(() -> historyOverHttp(apis.get(followers.getFirst()))))
+                .as("only the node that is asked has these holds")
+                .isEqualTo(before);
+    }
+
+    /** Takes effect at the node's next start. */
+    private static String addApi(NodeProcess node) {
+        String api = "127.0.0.1:" + PORTS.next();
+        try {
+            Files.writeString(
+                    node.spec().configFile(),
+                    "\napi-address: " + api + "\n",
+                    StandardOpenOption.APPEND);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return api;
+    }
+
+    private static Optional<String> historyOverHttp(String api) {
+        return AdminPage.read(api, "/v1/history?name=" + NAME);
     }
 
     /** Returns the two holds, the newest first. */

@@ -43,7 +43,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     void start() {
-        var unused = loop.scheduleWithFixedDelay(this::sync, 0, 250, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(this::sync, 0, 250, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the file that stands in for DNS. */

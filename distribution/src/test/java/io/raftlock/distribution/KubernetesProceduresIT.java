@@ -65,6 +65,7 @@ class KubernetesProceduresIT extends OnKubernetes {
     }
 
     /** The same rollout opens the Redis port. */
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private void upgradeWhileAPodIsDown() throws IOException {
         List<String> steps =
                 Section.of("docs/operate/kubernetes.md", "Upgrade an unhealthy cluster").blocks();

@@ -173,7 +173,7 @@ final class Pod {
     private void terminate(ProcessHandle first) {
         List<ProcessHandle> others = first.descendants().toList();
         first.destroy();
-        var unused = first.onExit().thenRun(() -> others.forEach(ProcessHandle::destroyForcibly));
+        var _ = first.onExit().thenRun(() -> others.forEach(ProcessHandle::destroyForcibly));
     }
 
     /** Ends all processes of the container. */

@@ -18,6 +18,7 @@ class ProductionIT {
     private static final String PAGE = "docs/operate/production.md";
 
     /** Checks the result of the page, and renews a certificate as security.md says. */
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String AFTERWARDS =
             """
             assert_closed lock2.example.org prod/client/ca.pem
@@ -35,6 +36,7 @@ class ProductionIT {
             """;
 
     /** Starts the nodes again, with the page's own loop, after all of them have lost their data. */
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String WITHOUT_DATA =
             """
             for host in $hosts; do crash $(ip netns pids "$host"); done

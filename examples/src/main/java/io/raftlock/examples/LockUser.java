@@ -76,7 +76,7 @@ public final class LockUser implements SessionListener {
                 AcquireOptions.defaults()
                         .onProgress(
                                 place -> report(Report.QUEUED, Integer.toString(place.position())));
-        var unused = client.lock(name).acquireAsync(options).whenComplete(this::acquired);
+        var _ = client.lock(name).acquireAsync(options).whenComplete(this::acquired);
     }
 
     private void acquired(@Nullable LockGrant grant, @Nullable Throwable failure) {
@@ -96,7 +96,7 @@ public final class LockUser implements SessionListener {
             return;
         }
         held = null;
-        var unused = grant.releaseAsync().whenComplete((nothing, failure) -> released(failure));
+        var _ = grant.releaseAsync().whenComplete((nothing, failure) -> released(failure));
     }
 
     private void released(@Nullable Throwable failure) {

@@ -106,7 +106,7 @@ class FrozenSellerIT {
     private void sellOnBoth() throws Exception {
         int order = ++lastOrder;
         other.writeLine(order + " -1");
-        Answer unused = sellHere();
+        Answer _ = sellHere();
         recordAnswer(order, nextLine());
     }
 

@@ -50,7 +50,7 @@ record BackupDownload(Source source, String secret, ProgressLines progress) {
                 length = part.length();
                 ByteBuffer bytes = ByteBuffer.wrap(part.bytes().toArray());
                 while (bytes.hasRemaining()) {
-                    int unused = file.write(bytes);
+                    int _ = file.write(bytes);
                 }
                 progress.show("%d of %d bytes".formatted(file.position(), length));
             } else if (isUnknownBackup(answer) && backupId != 0) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class ClusterFolder {
     private static final int SECRET_BYTES = 16;
 
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String CONFIGURATION =
             """
             # All keys are explained in docs/operate/configuration.md. Paths are relative to this file.

@@ -75,7 +75,7 @@ final class ClusterOptions {
      */
     void checkCompatibility(RaftLockClient client) {
         try {
-            Duration unused = client.ping(PING_TIMEOUT);
+            Duration _ = client.ping(PING_TIMEOUT);
         } catch (LockException unanswered) {
             // The probe throws if the nodes require TLS or are too old. If another failure
             // persists, the caller's next request reports it.

@@ -49,6 +49,7 @@ final class InitCommand implements Callable<Integer> {
     private static final int RAFT_PORT = 7101;
     private static final int CLIENT_PORT = 7401;
 
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String NEXT_STEPS =
             """
 

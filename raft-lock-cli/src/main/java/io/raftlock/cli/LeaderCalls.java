@@ -234,7 +234,7 @@ final class LeaderCalls implements AutoCloseable {
             }
             if (!answer.isDone()) {
                 send();
-                Loop.Timer unused =
+                Loop.Timer _ =
                         calls.loop.schedule(
                                 this::check, isInFlight ? PAUSE_NANOS : PAUSE_NANOS / 20);
             }

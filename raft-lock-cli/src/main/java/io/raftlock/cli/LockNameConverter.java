@@ -10,7 +10,7 @@ final class LockNameConverter implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         try {
-            LockName unused = new LockName(Arguments.requireUtf8(text));
+            LockName _ = new LockName(Arguments.requireUtf8(text));
             return text;
         } catch (IllegalArgumentException invalid) {
             throw new TypeConversionException(invalid.getMessage());

@@ -14,6 +14,7 @@ import io.raftlock.protocol.StoredSummary;
 import io.raftlock.server.config.PrintableText;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -164,7 +165,7 @@ record LockView(
         if (unlistedCount > 0) {
             lines.add("and " + unlistedCount + " more");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private List<String> row(String place, LockParty party) {

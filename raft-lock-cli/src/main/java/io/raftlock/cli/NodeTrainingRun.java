@@ -63,7 +63,7 @@ final class NodeTrainingRun {
         // Logging must be initialized before two threads use it.
         QueuedAppender.install();
         new Thread(() -> Main.main(new String[] {"server", "--config", second.toString()})).start();
-        RaftLockServer unused =
+        RaftLockServer _ =
                 RaftLockServer.start(
                         ConfigLoader.of(first).node(),
                         (message, cause) -> Runtime.getRuntime().halt(ExitCode.FATAL));

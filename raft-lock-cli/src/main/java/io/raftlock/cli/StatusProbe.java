@@ -158,7 +158,7 @@ final class StatusProbe implements AutoCloseable {
             Request request,
             Class<T> expected) {
         return status.thenCompose(
-                unused ->
+                _ ->
                         askFor(endpoint, request, expected)
                                 .exceptionallyCompose(
                                         failure -> askFor(endpoint, request, expected)));

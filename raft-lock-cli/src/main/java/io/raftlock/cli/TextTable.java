@@ -67,7 +67,7 @@ final class TextTable {
         for (int column = 0; column < widths.length; column++) {
             int[] lengths = sortedLengths(column);
             int median = lengths.length == 0 ? 0 : lengths[(lengths.length - 1) / 2];
-            int limit = Math.min(MAX_COLUMN_WIDTH, Math.max(SHORT_CELL_LENGTH, 2 * median));
+            int limit = Math.clamp(2L * median, SHORT_CELL_LENGTH, MAX_COLUMN_WIDTH);
             widths[column] = Math.max(widths[column], rows.get(0).get(column).length());
             for (int length : lengths) {
                 if (length <= limit) {

@@ -44,7 +44,7 @@ final class TrainingRun {
         try (MemoryNode node = new MemoryNode();
                 RaftLockClient client =
                         RaftLockClient.builder().endpoints(node.address()).build()) {
-            LockGrant unused = client.lock("held").acquire();
+            LockGrant _ = client.lock("held").acquire();
             Files.writeString(
                     Path.of(args[0], "node.yaml"),
                     "members: [{id: n1, raft: '127.0.0.1:1', client: '%s'}]"

@@ -28,7 +28,7 @@ record UserList(List<User> users, Set<String> secretOnly) {
         Set<String> secretOnly = new HashSet<>();
         List<User> page;
         do {
-            String cursor = users.isEmpty() ? "" : users.get(users.size() - 1).name();
+            String cursor = users.isEmpty() ? "" : users.getLast().name();
             Response answer = leader.ask(new Request.ListUsers(secret, cursor));
             if (answer instanceof Response.MarkedUsers marked) {
                 secretOnly.addAll(marked.secretOnly());

@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockSummary;
 import io.raftlock.protocol.SessionId;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ record WaitGraph(List<LockSummary> locks) {
                 lines.addAll(tree(root, drawnLocks));
             }
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private static boolean isHeldBy(LockSummary lock, Set<SessionId> sessions) {

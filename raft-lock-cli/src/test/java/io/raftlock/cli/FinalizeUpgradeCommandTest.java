@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 class FinalizeUpgradeCommandTest {
-    private enum Other {
+    enum Other {
         UP,
         DOWN,
         NO_MEMBER

@@ -49,6 +49,7 @@ class JvmOptionsTest {
                     status  | RAFT_LOCK_COMMAND_JAVA_OPTS | -Xmx80m                       |   80 | Serial
                     server  | RAFT_LOCK_COMMAND_JAVA_OPTS | -Xmx80m                       |  512 | Serial
                     """)
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     void theDefaultsYieldToTheUser(
             String command, String variable, String options, long heapMib, String collector) {
         String script =
@@ -64,6 +65,7 @@ class JvmOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RAFT_LOCK_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     void aCommandLeavesThePortsAndLogsOfItsNodeAlone(String variable) throws IOException {
         String script =
                 """

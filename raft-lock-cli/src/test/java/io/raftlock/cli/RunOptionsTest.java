@@ -86,7 +86,7 @@ class RunOptionsTest {
 
     @Test
     void anOutageThatBeginsDuringTheWaitIsNotQuiet() {
-        LockGrant unused = other.lock("x").acquire();
+        LockGrant _ = other.lock("x").acquire();
         CompletableFuture<Integer> run = start("--wait 5s --ttl 2s -q -E 0");
         awaitWaiter();
         node.stop();

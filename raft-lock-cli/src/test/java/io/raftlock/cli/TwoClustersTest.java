@@ -178,7 +178,7 @@ class TwoClustersTest {
     void commandsStayWithTheirCluster(@TempDir Path folder) throws Exception {
         try (LocalCluster foreign = LocalCluster.in(folder).nodes(1).start();
                 RaftLockClient own = client(n1)) {
-            LockGrant unused = own.lock("payout").acquire();
+            LockGrant _ = own.lock("payout").acquire();
             String tie = foreign.endpoints()[0] + "," + n1.client;
             CapturedProgram shell = new CapturedProgram();
             assertThat(shell.run("locks", "--endpoints", tie + "," + n2.client)).isZero();

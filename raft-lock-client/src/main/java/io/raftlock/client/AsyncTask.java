@@ -108,7 +108,10 @@ final class AsyncTask<T extends @Nullable Object> {
     /**
      * Completes the result. An exception from the task takes precedence over the loss of its lock.
      */
-    @SuppressWarnings("NullAway") // the value is null only if the task's stage had that result
+    @SuppressWarnings({
+        "NullAway", // the value is null only if the task's stage had that result
+        "ReferenceEquality" // an exception cannot suppress itself
+    })
     private void complete(
             @Nullable T value, @Nullable Throwable thrown, @Nullable Throwable releaseFailure) {
         if (thrown != null) {

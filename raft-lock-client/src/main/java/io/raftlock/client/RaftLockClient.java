@@ -192,7 +192,7 @@ public final class RaftLockClient implements AutoCloseable {
             throw new IllegalArgumentException("stripes must be at least 1, not " + stripes);
         }
         // The last stripe has the longest name, which must be valid too.
-        LockName unused = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
+        LockName _ = Arguments.lockName(ClusterStripedLock.nameOf(name, stripes - 1));
         return locks.striped(baseName, stripes);
     }
 

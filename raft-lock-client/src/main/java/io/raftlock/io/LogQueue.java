@@ -81,7 +81,7 @@ public final class LogQueue {
     public void flush(long nanos) {
         CountDownLatch written = new CountDownLatch(1);
         try {
-            boolean unused =
+            boolean _ =
                     writer.getPoolSize() > 0
                             && tryExecute(written::countDown)
                             && written.await(nanos, TimeUnit.NANOSECONDS);

@@ -65,7 +65,7 @@ public final class HistoryPages {
                 page.position(),
                 holds,
                 mergeGaps(page, other),
-                endedHolds.size() > limit ? holds.get(holds.size() - 1).id() : cursor,
+                endedHolds.size() > limit ? holds.getLast().id() : cursor,
                 page.otherNodes());
     }
 

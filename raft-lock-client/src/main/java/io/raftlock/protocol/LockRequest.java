@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -41,7 +42,7 @@ public record LockRequest(
         List<LockName> names = new ArrayList<>(terms.others().size() + 1);
         names.add(name);
         names.addAll(terms.others());
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** Whether this requests a lock set rather than a single lock. */

@@ -90,6 +90,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
     // Messages on the hot path skip the table lookup and reflection.
 
+    @SuppressWarnings(
+            "IfChainToSwitch") // a pattern switch generates a class, which slows every start
     static void writeRequest(ByteBuf out, Request request) {
         if (request instanceof Request.Acquire acquire) {
             AcquireCodec.write(out, acquire);

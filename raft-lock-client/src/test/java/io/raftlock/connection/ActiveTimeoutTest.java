@@ -18,7 +18,7 @@ class ActiveTimeoutTest {
         Queue<Runnable> timers = new ArrayDeque<>();
         List<Long> delayMillis = new ArrayList<>();
         AtomicBoolean hasExpired = new AtomicBoolean();
-        ActiveTimeout unused =
+        ActiveTimeout _ =
                 new ActiveTimeout(
                         (task, nanos) -> {
                             timers.add(task);

@@ -25,6 +25,7 @@ import java.util.zip.ZipEntry;
  * its own Netty, and the program has another. Nothing is unpacked, and the jar may itself be in
  * another one.
  */
+@SuppressWarnings("deprecation") // only the constructors of URL keep the handler of a nested jar
 final class NodeClassLoader extends ClassLoader {
     private static final String DIRECTORY = "META-INF/raft-lock/";
 

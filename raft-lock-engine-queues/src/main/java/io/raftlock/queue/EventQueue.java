@@ -150,7 +150,7 @@ public final class EventQueue<E> {
     // -- the queue's thread
 
     private void work() {
-        EventQueue<?> unused = InPlace.ofThread().setHandled(this);
+        EventQueue<?> _ = InPlace.ofThread().setHandled(this);
         while (!isStopped) {
             if (isThreadsTurn) {
                 isThreadsTurn = false;

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 /** A real nginx on the loopback interface. */
 public final class Nginx implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/nginx");
+
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String CONFIG =
             """
             daemon off;
@@ -35,6 +37,7 @@ public final class Nginx implements AutoCloseable {
             }
             """;
 
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String BALANCER =
             """
             upstream nodes { %s }

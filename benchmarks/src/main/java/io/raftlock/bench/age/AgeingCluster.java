@@ -29,6 +29,7 @@ import javax.net.ssl.TrustManagerFactory;
 final class AgeingCluster {
     static final int SIZE = 3;
 
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String SETTINGS =
             """
             api-address: %s

@@ -23,7 +23,7 @@ final class HttpCallers {
     HttpCallers(AgeingCluster cluster) throws IOException, InterruptedException {
         this.cluster = cluster;
         session = open("worker", 120_000);
-        String unused = acquire(session, 1, "lifelong/http");
+        String _ = acquire(session, 1, "lifelong/http");
     }
 
     void cycle(long turn) throws IOException, InterruptedException {
@@ -36,7 +36,7 @@ final class HttpCallers {
         String name = "pod-" + turn;
         String own = open(name, 10_000);
         if (turn % 4 == 0) {
-            String unused = acquire(own, 1, "tasks/" + name);
+            String _ = acquire(own, 1, "tasks/" + name);
         } else {
             post("close-session", "{" + own + "}");
         }

@@ -41,7 +41,7 @@ public final class JavaApplication {
                     "short-lived clients",
                     turn -> {
                         try (RaftLockClient job = builder.build()) {
-                            LockGrant unused = job.lock("jobs/" + turn).acquire();
+                            LockGrant _ = job.lock("jobs/" + turn).acquire();
                         }
                     });
             System.out.println(LoadProcess.READY);

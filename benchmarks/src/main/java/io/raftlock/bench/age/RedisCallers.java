@@ -72,7 +72,7 @@ final class RedisCallers implements AutoCloseable {
     /** Leaves a key to expire. */
     void shortConnection(long turn) {
         try (Jedis redis = connect(turn)) {
-            String unused = lock(redis, "lock:mail:" + turn, 10_000);
+            String _ = lock(redis, "lock:mail:" + turn, 10_000);
         } catch (JedisException e) {
             countOutage(e);
         }

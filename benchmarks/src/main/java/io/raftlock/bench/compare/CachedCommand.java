@@ -70,7 +70,7 @@ public final class CachedCommand implements Callable<Integer> {
                 rates = rates(caching, plain, redisson);
             }
             System.out.println("warming up and measuring first acquires");
-            String unused = firstAcquires(caching, plain, turns.heat());
+            String _ = firstAcquires(caching, plain, turns.heat());
             String waits =
                     firstAcquires(caching, plain, turns.measure().multipliedBy(turns.repeats()));
             nodes.requireAlive();
@@ -109,7 +109,7 @@ public final class CachedCommand implements Callable<Integer> {
                         redis);
         for (Way way : ways) {
             System.out.println("warming up " + way.name);
-            double unused = rate(way.lock, turns.heat());
+            double _ = rate(way.lock, turns.heat());
         }
         for (int turn = 1; turn <= turns.repeats(); turn++) {
             System.out.printf("  turn %d of %d%n", turn, turns.repeats());

@@ -112,7 +112,7 @@ final class MembersRun {
         ExecutorService threads = Executors.newCachedThreadPool();
         clients.forEach(client -> threads.execute(client::close));
         threads.shutdown();
-        boolean unused = threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+        boolean _ = threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     }
 
     private RaftLockClient client(List<String> endpoints, String name) {

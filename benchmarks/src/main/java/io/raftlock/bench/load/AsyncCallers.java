@@ -49,7 +49,7 @@ final class AsyncCallers implements Callers {
                 return;
             }
             askedNanos = System.nanoTime();
-            var unused = lock.acquire().whenComplete((nothing, failure) -> acquired(failure));
+            var _ = lock.acquire().whenComplete((nothing, failure) -> acquired(failure));
         }
 
         private void acquired(@Nullable Throwable failure) {
@@ -58,7 +58,7 @@ final class AsyncCallers implements Callers {
                 return;
             }
             grantedNanos = System.nanoTime();
-            var unused = lock.release().whenComplete((nothing, cause) -> released(cause));
+            var _ = lock.release().whenComplete((nothing, cause) -> released(cause));
         }
 
         private void released(@Nullable Throwable failure) {

@@ -21,7 +21,7 @@ public record ProcessUsage(long pid) {
 
     /** Returns the bytes of the heap that are in use after a full collection. */
     public long heapBytes() {
-        String unused = jcmd("GC.run");
+        String _ = jcmd("GC.run");
         Matcher used = USED.matcher(jcmd("GC.heap_info"));
         long kilobytes = 0;
         while (used.find()) {

@@ -147,7 +147,7 @@ final class EtcdPeer implements Peer {
 
     /** Renewals that fail show as locks that cannot be had. */
     private void renewInBackground(long lease) {
-        var unused = client.getLeaseClient().keepAliveOnce(lease);
+        var _ = client.getLeaseClient().keepAliveOnce(lease);
     }
 
     /** Waits for the revocations, which would otherwise take from the next system's turn. */

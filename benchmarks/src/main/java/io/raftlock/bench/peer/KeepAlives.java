@@ -64,13 +64,13 @@ final class KeepAlives implements AutoCloseable {
 
     /** Returns when the leader has said that the session lives. */
     void renew() throws ExecutionException, InterruptedException {
-        Response.KeptAlive unused = session.keepAlive().get();
+        Response.KeptAlive _ = session.keepAlive().get();
     }
 
     @Override
     public void close() {
         // A leader that does not hear it ends the session when its time is over.
-        var unused =
+        var _ =
                 session.close()
                         .orTimeout(BOUND.toMillis(), TimeUnit.MILLISECONDS)
                         .whenComplete((closed, failure) -> session.connection().close());

@@ -72,7 +72,7 @@ final class RedissonPeer implements Peer {
 
     /** Returns the name of this thread among those that hold locks. */
     private String holder() {
-        return client.getId() + ":" + Thread.currentThread().getId();
+        return client.getId() + ":" + Thread.currentThread().threadId();
     }
 
     @Override

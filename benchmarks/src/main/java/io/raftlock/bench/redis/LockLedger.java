@@ -38,7 +38,7 @@ final class LockLedger {
      * holder's client may have let the lease run out, so it is only a lost lock.
      */
     synchronized void acquired(String lock, String holder, long sinceNanos) {
-        Map<String, Long> current = holders.computeIfAbsent(lock, unused -> new HashMap<>());
+        Map<String, Long> current = holders.computeIfAbsent(lock, _ -> new HashMap<>());
         for (long otherSinceNanos : current.values()) {
             if (sinceNanos - otherSinceNanos < LEASE.toNanos()) {
                 findings.add(new Finding(Kind.OVERLAP, holder + " got " + lock));
@@ -49,7 +49,7 @@ final class LockLedger {
 
     /** Must be called before the unlock is sent. */
     synchronized void releasing(String lock, String holder) {
-        holders.computeIfAbsent(lock, unused -> new HashMap<>()).remove(holder);
+        holders.computeIfAbsent(lock, _ -> new HashMap<>()).remove(holder);
     }
 
     /** Records that a watchdog lock is free, so that its waiter must wake up. */

@@ -89,7 +89,7 @@ public final class RatesCommand implements Callable<Integer> {
                 Peer other = connect(otherServers)) {
             for (long second = 0; second < heatSeconds; second++) {
                 for (Peer client : List.of(own, other)) {
-                    double unused = rate(client, second % 2 == 0 ? 16 : 64, 1_000);
+                    double _ = rate(client, second % 2 == 0 ? 16 : 64, 1_000);
                 }
             }
             for (int callers : CALLERS) {

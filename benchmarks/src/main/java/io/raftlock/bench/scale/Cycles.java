@@ -38,7 +38,7 @@ final class Cycles implements AutoCloseable {
     /** Has the nodes work until they are as fast as they get. */
     void heat() throws InterruptedException {
         for (Cell cell : List.of(MANY, ONE)) {
-            Meter.Measurement unused = run(cell, HEAT);
+            Meter.Measurement _ = run(cell, HEAT);
         }
     }
 

@@ -107,7 +107,7 @@ final class IdleSessions implements Ballast {
     }
 
     private void ask() {
-        var unused =
+        var _ =
                 (asked < connections ? openConnected() : openNext())
                         .whenComplete(
                                 (session, failure) -> {
@@ -150,11 +150,11 @@ final class IdleSessions implements Ballast {
     }
 
     private void keepAliveIn(long nanos, PlainSession session) {
-        var unused = timer.schedule(() -> keepAlive(session), nanos, TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(() -> keepAlive(session), nanos, TimeUnit.NANOSECONDS);
     }
 
     private void keepAlive(PlainSession session) {
-        var unused =
+        var _ =
                 session.keepAlive()
                         .whenComplete(
                                 (kept, failure) -> {

@@ -46,7 +46,7 @@ record ListsScenario(int locks, int pairs) implements Scenario {
         try (HeldLocks held = new HeldLocks(nodes);
                 Peer client = RaftLockPeer.connect(nodes.endpoints(), name())) {
             held.growTo(locks);
-            double unused = tailMillis(client);
+            double _ = tailMillis(client);
             nodes.collectHeaps();
             // Or this process would move its grants while it measures.
             System.gc();
@@ -97,7 +97,7 @@ record ListsScenario(int locks, int pairs) implements Scenario {
                 CompletableFuture.runAsync(
                         () -> {
                             while (System.nanoTime() - endNanos < 0) {
-                                double unused = lister.list();
+                                double _ = lister.list();
                             }
                         });
         double millis = tailMillis(client);

@@ -60,7 +60,7 @@ record NamesScenario(int names) implements Scenario {
     }
 
     private static void lose(Clients clients) {
-        LockGrant unused =
+        LockGrant _ =
                 clients.of(0)
                         .lock(LOST)
                         .acquire(AcquireOptions.defaults().maxHold(Duration.ofSeconds(2)));

@@ -120,7 +120,7 @@ final class Nodes {
     /** Collects all heaps, so that no node has to while something is measured. */
     void collectHeaps() throws IOException, InterruptedException {
         for (int node = 0; node < count(); node++) {
-            long unused = meter(node).heapBytes();
+            long _ = meter(node).heapBytes();
         }
     }
 

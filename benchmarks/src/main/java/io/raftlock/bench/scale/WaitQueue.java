@@ -44,7 +44,7 @@ final class WaitQueue implements Ballast {
 
     @Override
     public void growTo(int total) throws InterruptedException {
-        Held unused = awaitHolder();
+        Held _ = awaitHolder();
         for (; length < total; length++) {
             queue(clients.of(length));
         }
@@ -63,7 +63,7 @@ final class WaitQueue implements Ballast {
         left.set(times);
         holder = new CompletableFuture<>();
         passOn(first);
-        Held unused = awaitHolder();
+        Held _ = awaitHolder();
         return handOffs.getIntervalHistogram();
     }
 
@@ -78,7 +78,7 @@ final class WaitQueue implements Ballast {
     }
 
     private void queue(RaftLockClient client) {
-        var unused =
+        var _ =
                 client.lock(name)
                         .acquireAsync()
                         .whenComplete((grant, thrown) -> granted(client, grant, thrown));
@@ -106,7 +106,7 @@ final class WaitQueue implements Ballast {
 
     private void passOn(Held held) {
         releasingNanos = System.nanoTime();
-        var unused =
+        var _ =
                 held.grant()
                         .releaseAsync()
                         .whenComplete(

@@ -27,7 +27,7 @@ record WaitersScenario(int longest) implements Scenario {
 
     @Override
     public void run(Nodes nodes, Report report) throws IOException, InterruptedException {
-        Histogram unused = handOffs(nodes, SHORTEST, HEAT);
+        Histogram _ = handOffs(nodes, SHORTEST, HEAT);
         SortedMap<Integer, Histogram> all = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (int length : List.of(SHORTEST, Math.max(SHORTEST, longest / 10), longest)) {
@@ -45,7 +45,7 @@ record WaitersScenario(int longest) implements Scenario {
         nodes.awaitWaiters(0);
         try (WaitQueue queue = new WaitQueue(nodes, "wanted")) {
             queue.growTo(waiters);
-            Histogram unused = queue.handOff(WARM_UP);
+            Histogram _ = queue.handOff(WARM_UP);
             return queue.handOff(times);
         }
     }

@@ -94,7 +94,7 @@ final class MixedLoad implements AutoCloseable {
     }
 
     private AtomicInteger holders(String name) {
-        return holders.computeIfAbsent(name, unused -> new AtomicInteger());
+        return holders.computeIfAbsent(name, _ -> new AtomicInteger());
     }
 
     private void lockInOrder(RaftLockClient client) {
@@ -134,7 +134,7 @@ final class MixedLoad implements AutoCloseable {
     }
 
     private static void letLeaseExpire(RaftLockClient client) {
-        Optional<LockGrant> unused =
+        Optional<LockGrant> _ =
                 client.lock("load/lease")
                         .tryAcquire(Duration.ZERO, PLAIN.maxHold(Duration.ofMillis(60)));
     }

@@ -24,7 +24,7 @@ final class WglCheck extends Check {
     @Override
     void run(Evidence evidence, Findings findings) {
         Comparator<Map.Entry<String, List<Operation>>> bySize =
-                Comparator.comparing(entry -> -entry.getValue().size());
+                Comparator.comparingInt(entry -> -entry.getValue().size());
         evidence.history().byLock().entrySet().stream()
                 .filter(entry -> evidence.ledger().isSimpleMutex(entry.getKey()))
                 .sorted(bySize.thenComparing(Map.Entry::getKey))

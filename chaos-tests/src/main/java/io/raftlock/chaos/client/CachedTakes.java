@@ -106,7 +106,7 @@ final class CachedTakes extends ClientWorkload {
             return;
         } catch (RuntimeException e) {
             // Throws what no acquire may throw.
-            CallOutcome unused = CallOutcome.ofAcquire(e);
+            CallOutcome _ = CallOutcome.ofAcquire(e);
         }
     }
 

@@ -57,11 +57,11 @@ final class ClientLife {
 
     /** Sends an order. It is lost if the process does not read its input. */
     void order(Order order) {
-        boolean unused = lines.offer(order.word());
+        boolean _ = lines.offer(order.word());
     }
 
     void closeInput() {
-        boolean unused = lines.offer(END_OF_INPUT);
+        boolean _ = lines.offer(END_OF_INPUT);
     }
 
     /**
@@ -136,7 +136,7 @@ final class ClientLife {
                             client(),
                             request,
                             answer -> {
-                                boolean unused = lines.offer(Lines.encode(answer));
+                                boolean _ = lines.offer(Lines.encode(answer));
                             });
         } catch (RejectedExecutionException closed) {
             // The run is over, and the client needs no answer.

@@ -38,7 +38,7 @@ final class Gate {
     /** Waits for a duration, or until the client stops or the thread is interrupted. */
     void rest(long nanos) {
         try {
-            boolean unused = stopped.await(nanos, TimeUnit.NANOSECONDS);
+            boolean _ = stopped.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -45,7 +45,7 @@ final class LatchRounds implements Workload {
     }
 
     private void await(DistributedLatch latch) {
-        OptionalLong unused =
+        OptionalLong _ =
                 assistant.call(
                         Action.AWAIT,
                         latch.name(),

@@ -62,7 +62,7 @@ final class LeaderConnection {
     /** Sends a request without waiting for the answer. Does nothing without a connection. */
     void send(Request request) {
         if (connection != null) {
-            var unused = connection.ask(request);
+            var _ = connection.ask(request);
         }
     }
 

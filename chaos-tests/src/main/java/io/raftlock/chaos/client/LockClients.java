@@ -30,7 +30,7 @@ final class LockClients {
         this.security = security;
         this.settings = settings;
         this.calls = calls;
-        var unused =
+        var _ =
                 timer.scheduleWithFixedDelay(
                         () -> open.forEach(WatchedClient::look),
                         LOOK_MILLIS,
@@ -62,7 +62,7 @@ final class LockClients {
 
     /** Schedules a task, which must not block. */
     void later(Runnable task, long millis) {
-        var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     /**

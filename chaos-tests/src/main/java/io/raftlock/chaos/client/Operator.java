@@ -60,7 +60,7 @@ final class Operator implements Workload {
                     actor.random().nextBoolean()
                             ? 0
                             : actor.random().nextInt(LONGEST_GRACE_MILLIS) + 1;
-            boolean unused =
+            boolean _ =
                     call(
                             Action.FORCE_RELEASE,
                             lock,

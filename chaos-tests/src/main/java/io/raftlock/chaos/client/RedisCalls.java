@@ -69,7 +69,7 @@ final class RedisCalls {
      * @param command makes the words from the id of the call
      */
     Answer call(Action action, String key, long value, LongFunction<List<String>> command) {
-        boolean unused = connect();
+        boolean _ = connect();
         long call = actor.calls().invoked(actor.number(), action, key, value);
         return send(call, command.apply(call), reply -> answer(call, action, reply));
     }

@@ -104,7 +104,7 @@ final class Reentry extends ClientWorkload {
     /** Undoes reentries. These unlocks do not release the lock, and throw if the hold is lost. */
     private static void unlockInner(DistributedLock lock, int count) {
         for (int i = 0; i < count; i++) {
-            CallOutcome unused = HeldByThread.unlock(lock);
+            CallOutcome _ = HeldByThread.unlock(lock);
         }
     }
 }

@@ -35,7 +35,7 @@ final class ResizedPermits extends ClientWorkload {
     }
 
     private void resize(DistributedSemaphore semaphore, int permits) {
-        OptionalLong unused =
+        OptionalLong _ =
                 actor.call(
                         Action.RESIZE,
                         semaphore.name(),

@@ -73,7 +73,7 @@ final class NameFailure implements ActiveFault {
         try {
             do {
                 // Opening the pipe blocks until it has a reader.
-                try (OutputStream unused = Files.newOutputStream(pipe, StandardOpenOption.WRITE)) {
+                try (OutputStream _ = Files.newOutputStream(pipe, StandardOpenOption.WRITE)) {
                     hasFailed |= over.getCount() > 0;
                     over.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
                 }
@@ -95,7 +95,7 @@ final class NameFailure implements ActiveFault {
             Files.move(withSuffix(file, ".saved"), file, ATOMIC_MOVE);
         }
         over.countDown();
-        try (RandomAccessFile unused = new RandomAccessFile(pipe.toFile(), "rw")) {
+        try (RandomAccessFile _ = new RandomAccessFile(pipe.toFile(), "rw")) {
             return hasFailedLookUp.orTimeout(END_SECONDS, TimeUnit.SECONDS).join();
         } finally {
             Files.delete(pipe);

@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class DutyCycle implements AutoCloseable {
     private static final long PERIOD_MILLIS = 100;
     private static final long END_BOUND_MILLIS = 5_000;
+
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String SCRIPT =
             "while read -r signal; do kill -\"$signal\" %1$d || exit; done; kill -CONT %1$d";
 

@@ -87,7 +87,7 @@ final class Conversation {
 
     /** Sends the end of the stream ahead, because closing with unread bytes sends a reset. */
     private static void closeInOrder(SocketChannel channel) {
-        ChannelFuture unused = channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE);
+        ChannelFuture _ = channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE);
     }
 
     private boolean isWhole() {

@@ -36,6 +36,7 @@ final class PacketFilter {
             flush chain ip chaos refusals
             """;
 
+    @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String REFUSAL =
             "add rule ip chaos refusals ip saddr %s tcp flags & (syn | ack) == syn reject with tcp reset\n";
 

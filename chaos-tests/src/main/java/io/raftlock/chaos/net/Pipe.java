@@ -142,7 +142,7 @@ final class Pipe {
         to.writeAndFlush(Unpooled.EMPTY_BUFFER)
                 .addListener(
                         written -> {
-                            ChannelFuture unused = to.shutdownOutput();
+                            ChannelFuture _ = to.shutdownOutput();
                             isFinished = true;
                             finished.run();
                         });
@@ -157,12 +157,12 @@ final class Pipe {
     }
 
     static void close(Channel channel) {
-        ChannelFuture unused = channel.close();
+        ChannelFuture _ = channel.close();
     }
 
     private static void write(SocketChannel to, ByteBuf bytes) {
         // One that fails closes the channel, which is seen there.
-        ChannelFuture unused = to.writeAndFlush(bytes);
+        ChannelFuture _ = to.writeAndFlush(bytes);
     }
 
     private void keep(ByteBuf bytes, End how) {
@@ -176,7 +176,7 @@ final class Pipe {
     private void wakeAt(long dueNanos, long nowNanos) {
         if (!isTimed) {
             isTimed = true;
-            ScheduledFuture<?> unused =
+            ScheduledFuture<?> _ =
                     source.eventLoop()
                             .schedule(this::wake, dueNanos - nowNanos, TimeUnit.NANOSECONDS);
         }

@@ -1,5 +1,6 @@
 package io.raftlock.chaos.report;
 
+import java.io.Console;
 import java.io.PrintStream;
 import java.time.Duration;
 
@@ -26,10 +27,10 @@ public final class Progress {
         this(out, total, isOnTerminal());
     }
 
-    // From Java 22 on there can be a console without a terminal. Then a file gets the updated line.
-    @SuppressWarnings("SystemConsoleNull")
+    @SuppressWarnings("SystemConsoleNull") // from Java 25 on, it is null again without a terminal
     private static boolean isOnTerminal() {
-        return System.console() != null;
+        Console console = System.console();
+        return console != null && console.isTerminal();
     }
 
     Progress(PrintStream out, Duration total, boolean isTerminal) {

@@ -48,7 +48,7 @@ public final class FencedStore {
      * @throws IllegalArgumentException if a write is based on an unknown version
      */
     public StoreAnswer answer(String client, StoreRequest request) {
-        Versions versions = byLock.computeIfAbsent(request.lock(), unused -> new Versions());
+        Versions versions = byLock.computeIfAbsent(request.lock(), _ -> new Versions());
         long version = versions.admits(request.token(), guarded) ? versions.apply(request) : 0;
         events.accept(
                 new Event.Stored(

@@ -39,7 +39,7 @@ class ForcedReleaseIT {
                                 ClockProvider.now(), "job", Duration.ofHours(1), Duration.ZERO);
                 SimpleLock lock = new RaftLockProvider(client).lock(job).orElseThrow();
                 long token = RaftLockProvider.fencingToken("job").value();
-                Response unused =
+                Response _ =
                         new ClusterOperator(List.of(cluster.endpoints()), SECRET)
                                 .askLeader(
                                         new Request.ForceRelease(

@@ -36,7 +36,7 @@ class ShutdownTest {
         @Bean
         SimpleAsyncTaskScheduler taskScheduler() {
             SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
-            scheduler.setVirtualThreads(Runtime.version().feature() >= 21);
+            scheduler.setVirtualThreads(true);
             return scheduler;
         }
 

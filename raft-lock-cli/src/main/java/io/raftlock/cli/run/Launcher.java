@@ -110,7 +110,7 @@ public final class Launcher implements JobControl {
     private void onSignal(ForwardedSignal signal, boolean isBroadcast) {
         if (isCatchingSignals) {
             // Like the kernel, drop signals that arrive faster than they are consumed.
-            boolean unused = pendingSignals.offer(new ReceivedSignal(signal, isBroadcast));
+            boolean _ = pendingSignals.offer(new ReceivedSignal(signal, isBroadcast));
         } else if (signal.isFatal()) {
             System.exit(signal.exitCode());
         }

@@ -45,7 +45,7 @@ public final class ReportWriter implements AutoCloseable {
                     written.countDown();
                 });
         try {
-            boolean unused = written.await(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            boolean _ = written.await(WRITE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -126,7 +126,7 @@ public final class ColumnGuard {
         if (Product.of(connection) == Product.OTHER) {
             String product = connection.getMetaData().getDatabaseProductName();
             if (!acceptedProducts.contains(product)) {
-                OptionalLong unused = fenceColumn.read(waitFor(connection, token, row), row);
+                OptionalLong _ = fenceColumn.read(waitFor(connection, token, row), row);
                 acceptedProducts.add(product);
             }
         }

@@ -79,7 +79,7 @@ final class GuardedTransaction {
         long waitNanos = Math.max(0, Durations.nanos(maxWait));
         long startNanos = System.nanoTime();
         // Without its turn, a caller has no time left, and only asks whether the lock is free.
-        boolean unused = turn.await(waitNanos);
+        boolean _ = turn.await(waitNanos);
         for (int attempt = 0; attempt < MAX_EXPIRED_GRANTS; attempt++) {
             if (lock.tryLock(
                     Duration.ofNanos(waitNanos - (System.nanoTime() - startNanos)), options)) {
@@ -133,7 +133,7 @@ final class GuardedTransaction {
 
     private void requireHeldAfterPool() {
         try {
-            FencingToken unused = lock.fencingToken();
+            FencingToken _ = lock.fencingToken();
         } catch (LockLostException lost) {
             throw ApiAccess.get()
                     .lockLost(

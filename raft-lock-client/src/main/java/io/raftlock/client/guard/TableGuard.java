@@ -101,7 +101,7 @@ public final class TableGuard {
             DataSource dataSource, DistributedLock lock, Duration timeLimit, SqlConsumer work)
             throws SQLException, InterruptedException, TimeoutException {
         Objects.requireNonNull(work, "work");
-        Boolean unused =
+        Boolean _ =
                 call(
                         dataSource,
                         lock,

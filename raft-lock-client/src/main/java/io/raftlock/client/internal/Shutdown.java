@@ -128,7 +128,7 @@ public final class Shutdown {
         long deadline = Durations.deadline(loop, timeoutNanos);
         try {
             loop.execute(router::drain);
-            boolean unused = elections.close();
+            boolean _ = elections.close();
             startWait(idle, () -> poll(haveFinished, idle));
         } catch (RejectedExecutionException closed) {
             return;
@@ -138,7 +138,7 @@ public final class Shutdown {
         } else if (!loop.inLoop()) {
             idle.await(loop, deadline);
         }
-        boolean unused = idle.giveUp();
+        boolean _ = idle.giveUp();
     }
 
     /**
@@ -157,7 +157,7 @@ public final class Shutdown {
         if (condition.getAsBoolean()) {
             promise.complete(true);
         } else if (!promise.isSettled()) {
-            Loop.Timer unused = loop.schedule(() -> poll(condition, promise), POLL_INTERVAL_NANOS);
+            Loop.Timer _ = loop.schedule(() -> poll(condition, promise), POLL_INTERVAL_NANOS);
         }
     }
 
@@ -176,7 +176,7 @@ public final class Shutdown {
         if (!loop.inLoop()) {
             confirmation.await(loop, deadline);
         }
-        boolean unused = confirmation.giveUp();
+        boolean _ = confirmation.giveUp();
     }
 
     /**

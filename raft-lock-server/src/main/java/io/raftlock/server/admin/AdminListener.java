@@ -78,12 +78,11 @@ public final class AdminListener implements AutoCloseable {
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
                         new AdminConnection(pages, rules));
-        new BufferMeter(
-                        BufferBudget.OF_PROCESS,
-                        channel,
-                        AdminConnection.CONNECTION_LOG,
-                        AdminConnection.MAX_BODY_BYTES)
-                .install(channel.pipeline(), /* readsPerTurn= */ 16);
+        BufferMeter.install(
+                BufferBudget.OF_PROCESS,
+                channel,
+                AdminConnection.CONNECTION_LOG,
+                AdminConnection.MAX_BODY_BYTES);
     }
 
     /** Closes the port and all connections. */

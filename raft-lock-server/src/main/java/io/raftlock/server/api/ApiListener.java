@@ -97,8 +97,7 @@ public final class ApiListener implements AutoCloseable {
                         rules,
                         new BoundedBody(),
                         connection);
-        new BufferMeter(BufferBudget.OF_PROCESS, channel, CLOSE_LOG, BoundedBody.MAX_BYTES)
-                .install(channel.pipeline(), /* readsPerTurn= */ 16);
+        BufferMeter.install(BufferBudget.OF_PROCESS, channel, CLOSE_LOG, BoundedBody.MAX_BYTES);
     }
 
     List<Endpoint> endpoints() {

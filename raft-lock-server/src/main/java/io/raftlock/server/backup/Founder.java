@@ -80,7 +80,7 @@ public final class Founder implements AutoCloseable {
     public SavedState read() throws NodeStartException {
         SavedState saved = directory.read();
         try {
-            Lineage unused = Lineage.read(config.dataDir(), config.cluster(), config.nodeId());
+            Lineage _ = Lineage.read(config.dataDir(), config.cluster(), config.nodeId());
             return saved;
         } catch (DamagedFileException damage) {
             return saved.withDamage(damage.problem());
@@ -148,7 +148,7 @@ public final class Founder implements AutoCloseable {
             return;
         }
         if (!hasData()) {
-            Optional<Path> unused =
+            Optional<Path> _ =
                     found(
                             Snapshot.EMPTY,
                             Lineage.NONE,

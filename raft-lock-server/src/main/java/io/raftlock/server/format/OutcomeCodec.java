@@ -47,14 +47,14 @@ final class OutcomeCodec {
             return;
         }
         out.writeByte(code(outcome.kind()));
-        switch (outcome.kind()) {
-            case SESSION_OPENED -> writeSessionOpened(out, (Outcome.SessionOpened) outcome);
-            case GRANTED -> writeGranted(out, (Outcome.Granted) outcome);
-            case QUEUED -> out.writeInt(((Outcome.Queued) outcome).position());
-            case REFUSED -> writeRefused(out, (Outcome.Refused) outcome);
-            case COUNTED -> out.writeInt(((Outcome.Counted) outcome).remaining());
-            case TRANSACTED -> DiskCodec.DISK.write(out, outcome);
-            case SESSION_CLOSED, CANCELLED, RELEASED, DONE, OVERTAKEN -> {}
+        switch (outcome) {
+            case Outcome.SessionOpened opened -> writeSessionOpened(out, opened);
+            case Outcome.Granted granted -> writeGranted(out, granted);
+            case Outcome.Queued queued -> out.writeInt(queued.position());
+            case Outcome.Refused refused -> writeRefused(out, refused);
+            case Outcome.Counted counted -> out.writeInt(counted.remaining());
+            case Outcome.Transacted _ -> DiskCodec.DISK.write(out, outcome);
+            default -> {}
         }
     }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.MessageCodec;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
@@ -70,18 +71,42 @@ public final class Connector implements GatewayPlatform {
     public CompletableFuture<Response> askMember(
             String member, GatewayCaller caller, Request request) {
         CompletableFuture<Response> answer =
-                node.frontEnd()
-                        .askMember(
-                                member,
-                                caller.address(),
-                                caller.certificateName(),
-                                caller.login(),
-                                request);
+                member.equals(node.frontEnd().ownAddress())
+                        ? askOwnNode(caller, request)
+                        : node.frontEnd()
+                                .askMember(
+                                        member,
+                                        caller.address(),
+                                        caller.certificateName(),
+                                        caller.login(),
+                                        request);
         Future<?> timeout =
                 schedule(
                         () -> answer.complete(new Response.Unknown("the member is too slow")),
                         MEMBER_TIMEOUT_MILLIS);
         return answer.whenCompleteAsync((response, failure) -> timeout.cancel(false), loop);
+    }
+
+    private CompletableFuture<Response> askOwnNode(GatewayCaller caller, Request request) {
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        Connection connection =
+                connect(
+                        caller,
+                        frame -> {
+                            if (frame.callId() == 2) {
+                                answer.complete(frame.response());
+                            }
+                        },
+                        () -> {});
+        int version = ProtocolLimits.NEWEST_VERSION;
+        connection.send(
+                new RequestFrame(
+                        ProtocolLimits.DEFAULT_GROUP,
+                        1,
+                        new Request.Hello(version, version, caller.login())));
+        connection.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 2, request));
+        answer.thenRun(connection::close);
+        return answer;
     }
 
     /** The gateway's end of a connection. Its thread is the event loop of the node's end. */
@@ -119,7 +144,6 @@ public final class Connector implements GatewayPlatform {
 
         /** Passes on the responses so far, and then all requests since the last turn at once. */
         private void turn() {
-
             while (!isClosed && !unread.isEmpty()) {
                 frames.accept(unread.remove());
             }

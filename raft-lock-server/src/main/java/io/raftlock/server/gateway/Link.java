@@ -126,7 +126,6 @@ public abstract class Link {
 
     /** Processes retries and timeouts, and returns whether the link is still needed. */
     public boolean tick(long nowNanos) {
-
         lastUsedNanos = isIdle() ? lastUsedNanos : nowNanos;
         connect(nowNanos);
         for (LeaderCall call : calls()) {

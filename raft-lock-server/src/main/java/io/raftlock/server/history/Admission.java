@@ -75,7 +75,7 @@ final class Admission {
 
     /** Replays a stored hold, to rebuild {@link #nextTokenAfterLoss} when the store is opened. */
     void restore(HoldRecord hold) {
-        boolean unused = trackLoss(hash(hold.name().value()), hold);
+        boolean _ = trackLoss(hash(hold.name().value()), hold);
     }
 
     /**

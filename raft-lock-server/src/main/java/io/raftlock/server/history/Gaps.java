@@ -68,7 +68,7 @@ final class Gaps {
 
     @Nullable HistoryGap last(Kind kind) {
         List<HistoryGap> gaps = ofKind(kind);
-        return gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
+        return gaps.isEmpty() ? null : gaps.getLast();
     }
 
     List<HistoryGap> all() {

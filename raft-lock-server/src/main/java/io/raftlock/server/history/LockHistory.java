@@ -151,7 +151,7 @@ public final class LockHistory implements AutoCloseable {
      * busiest locks. Drops it if the queue of such failures is full.
      */
     public void failedUnlogged(LockName name) {
-        boolean unused = unloggedFailures.offer(name);
+        boolean _ = unloggedFailures.offer(name);
     }
 
     /** Returns how many entries were not recorded, in whole or in part, since the start. */
@@ -178,7 +178,7 @@ public final class LockHistory implements AutoCloseable {
             BusyLocks counts, Request.ListBusiest listRequest, Predicate<String> isVisible) {
         Predicate<String> filter = isVisible.and(name -> name.startsWith(listRequest.prefix()));
         int requestedLimit = listRequest.most();
-        int limit = Math.max(1, Math.min(MAX_BUSIEST_LOCKS, requestedLimit));
+        int limit = Math.clamp(requestedLimit, 1, MAX_BUSIEST_LOCKS);
         return submit(
                 () ->
                         new Response.Busiest(

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -173,7 +174,7 @@ final class LegacyDeadlocks {
                 earlierWaiters.add(waiter);
             }
         }
-        return earlierWaiters;
+        return Collections.unmodifiableList(earlierWaiters);
     }
 
     /** Returns the shortest path through stuck owners back to the claim's owner. */

@@ -149,59 +149,36 @@ public final class LockStateMachine {
     }
 
     private Outcome apply(LogPosition position, Command command) {
-        return switch (command.kind()) {
-            case OPEN_SESSION, OPEN_SESSION_OF_USER ->
-                    sessionCommands.openSession(
-                            position, (Command.OpenSession) command, isInGracePeriod());
-            case CLOSE_SESSION ->
-                    sessionCommands.closeSession(position, (Command.CloseSession) command);
-            case EXPIRE_SESSION ->
-                    sessionCommands.expireSession(position, (Command.ExpireSession) command);
-            case CHECKPOINT_TTL -> sessionCommands.checkpointTtl((Command.CheckpointTtl) command);
-            case RESET_TTL -> sessionCommands.resetTtl(position, (Command.ResetTtl) command);
-            case ACQUIRE,
-                    ACQUIRE_WITH_OPTIONS,
-                    ACQUIRE_WITH_CACHING,
-                    ACQUIRE_ABOVE_DECLARED,
-                    RESIZE_WITH_LIFETIME,
-                    COUNT_DOWN_WITH_LIFETIME,
-                    DELETE,
-                    TRANSACT,
-                    RENEW_TOKENS,
-                    CANCEL_ACQUIRE,
-                    RELEASE,
-                    EXTEND_HOLD,
-                    DETACH_HOLD,
-                    TAKE_UP,
-                    RESIZE_SEMAPHORE,
-                    COUNT_DOWN ->
-                    applyOnce(position, (Command.Numbered) command);
-            case EXPIRE_HOLD -> claims.expireHold(position, (Command.ExpireHold) command);
-            case FORCE_DELETE ->
-                    lockCommands
-                            .stored()
-                            .forceDelete(position, ((Command.ForceDelete) command).name());
-            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
-                    recalls.forceRelease((Command.ForceRelease) command, clockMillis, notices);
-            case SET_QUOTA, SET_QUOTA_OF_STORED -> quotas.set(((Command.SetQuota) command).quota());
-            case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE ->
-                    lockCommands.keys().setLimits(((Command.SetKeyLimits) command).limits());
-            case STAMP -> doDeferredWork(position);
-            case RAISE_FORMAT -> raiseFormat(position, (Command.RaiseFormat) command);
-            case SET_MEMBERSHIP -> setMembership(position, (Command.SetMembership) command);
-            case RESTART_GRACE ->
-                    sessionCommands.restartGrace(position, (Command.RestartGrace) command);
-            case CHANGE_USER -> sessionCommands.changeUser(position, (Command.ChangeUser) command);
-            case ATTRIBUTED -> {
-                reports.attribute((Command.Attributed) command);
-                yield apply(position, ((Command.Attributed) command).command());
+        return switch (command) {
+            case Command.OpenSession open ->
+                    sessionCommands.openSession(position, open, isInGracePeriod());
+            case Command.CloseSession close -> sessionCommands.closeSession(position, close);
+            case Command.ExpireSession expire -> sessionCommands.expireSession(position, expire);
+            case Command.CheckpointTtl checkpoint -> sessionCommands.checkpointTtl(checkpoint);
+            case Command.ResetTtl reset -> sessionCommands.resetTtl(position, reset);
+            case Command.Numbered numbered -> applyOnce(position, numbered);
+            case Command.ExpireHold expire -> claims.expireHold(position, expire);
+            case Command.ForceDelete delete ->
+                    lockCommands.stored().forceDelete(position, delete.name());
+            case Command.ForceRelease release ->
+                    recalls.forceRelease(release, clockMillis, notices);
+            case Command.SetQuota set -> quotas.set(set.quota());
+            case Command.SetKeyLimits set -> lockCommands.keys().setLimits(set.limits());
+            case Command.Stamp _ -> doDeferredWork(position);
+            case Command.RaiseFormat raise -> raiseFormat(position, raise);
+            case Command.SetMembership set -> setMembership(position, set);
+            case Command.RestartGrace restart -> sessionCommands.restartGrace(position, restart);
+            case Command.ChangeUser change -> sessionCommands.changeUser(position, change);
+            case Command.Attributed attributed -> {
+                reports.attribute(attributed);
+                yield apply(position, attributed.command());
             }
-            case ANNOUNCE_CLOCK -> {
-                reports.announce((Command.AnnounceClock) command);
+            case Command.AnnounceClock announce -> {
+                reports.announce(announce);
                 yield new Outcome.Done();
             }
-            case DISCARD_ANSWERS -> sessions.discardAnswers((Command.DiscardAnswers) command);
-            case MALFORMED -> new Outcome.Refused(ErrorCode.MALFORMED);
+            case Command.DiscardAnswers discard -> sessions.discardAnswers(discard);
+            case Command.Malformed _ -> new Outcome.Refused(ErrorCode.MALFORMED);
         };
     }
 

@@ -35,7 +35,7 @@ final class QueueLengths {
         }
         int longerQueues = queuesLongerThan.get(newLength) - 1;
         if (longerQueues == 0) {
-            queuesLongerThan.remove(newLength);
+            queuesLongerThan.remove(/* index */ newLength);
         } else {
             queuesLongerThan.set(newLength, longerQueues);
         }

@@ -8,6 +8,7 @@ import io.raftlock.protocol.Request;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -87,7 +88,7 @@ final class Recalls {
                 cachedHolds.add(hold);
             }
         }
-        return cachedHolds;
+        return Collections.unmodifiableList(cachedHolds);
     }
 
     /** Recalls each of the given locks that is cached. */

@@ -158,7 +158,7 @@ final class SetPassing {
     private List<Claim> candidates(LogPosition position, Claim start, WorkBudget.Search search) {
         List<Claim> candidates = new ArrayList<>();
         int stepsReservedForBypasses = search.stepsLeft() / 2;
-        boolean unused =
+        boolean _ =
                 new WaitWalk(sessions, locks, search, Scope.CLIENT)
                         .anyMatch(
                                 start,

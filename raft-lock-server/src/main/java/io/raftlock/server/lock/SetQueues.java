@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.LockName;
 import io.raftlock.server.lock.WaitWalk.Scope;
 
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -40,7 +41,7 @@ final class SetQueues {
                 sets.add(head);
             }
         }
-        return sets;
+        return Collections.unmodifiableSet(sets);
     }
 
     /**

@@ -6,51 +6,22 @@ import io.raftlock.server.lock.Outcome;
 public sealed interface Verdict {
 
     /** Committed and applied. The outcome may be a refusal by the state machine. */
-    record Done(Outcome outcome) implements Verdict {
-        @Override
-        public Kind kind() {
-            return Kind.DONE;
-        }
-    }
+    record Done(Outcome outcome) implements Verdict {}
 
     /** Not appended: this node is not the leader, or not in the requested term. */
-    record NotLeader() implements Verdict {
-        @Override
-        public Kind kind() {
-            return Kind.NOT_LEADER;
-        }
-    }
+    record NotLeader() implements Verdict {}
 
     /** Not appended: too many commands are in flight. */
-    record Busy() implements Verdict {
-        @Override
-        public Kind kind() {
-            return Kind.BUSY;
-        }
-    }
+    record Busy() implements Verdict {}
 
     /** Appended, but this node cannot tell whether it has been or will be committed. */
-    record Unknown(String why) implements Verdict {
-        @Override
-        public Kind kind() {
-            return Kind.UNKNOWN;
-        }
-    }
-
-    Kind kind();
+    record Unknown(String why) implements Verdict {}
 
     /** Whether the command is certain never to take effect. */
     default boolean isWithoutEffect() {
-        return switch (kind()) {
-            case NOT_LEADER, BUSY -> true;
-            case DONE, UNKNOWN -> false;
+        return switch (this) {
+            case NotLeader _, Busy _ -> true;
+            case Done _, Unknown _ -> false;
         };
-    }
-
-    enum Kind {
-        DONE,
-        NOT_LEADER,
-        BUSY,
-        UNKNOWN
     }
 }

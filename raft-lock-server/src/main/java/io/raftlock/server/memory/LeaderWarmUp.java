@@ -108,6 +108,6 @@ public final class LeaderWarmUp {
             task.run();
         }
         // Run the service's work that is due, and ignore the returned delay until more is due.
-        long unused = service.turn(nowNanos);
+        long _ = service.turn(nowNanos);
     }
 }

@@ -54,7 +54,7 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
      * @param scans creates a scan for the current cluster time
      */
     public void start(Supplier<AgeScan> scans) {
-        Future<?> unused =
+        Future<?> _ =
                 scheduler.scheduleWithFixedDelay(
                         () -> refresh(scans), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

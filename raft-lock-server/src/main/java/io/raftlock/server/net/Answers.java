@@ -59,16 +59,12 @@ final class Answers {
      * @param number the request number, or 0 if the request has none
      */
     void answer(ClientConnection connection, long callId, long number, Verdict verdict) {
-        switch (verdict.kind()) {
-            case DONE -> {
-                Outcome outcome = ((Verdict.Done) verdict).outcome();
-                add(connection, callId, response(number, outcome));
-            }
-            case NOT_LEADER -> connection.send(callId, notLeader());
-            case BUSY -> connection.send(callId, refused(ErrorCode.BUSY));
-            case UNKNOWN ->
-                    connection.send(
-                            callId, new Response.Unknown(((Verdict.Unknown) verdict).why()));
+        switch (verdict) {
+            case Verdict.Done done -> add(connection, callId, response(number, done.outcome()));
+            case Verdict.NotLeader _ -> connection.send(callId, notLeader());
+            case Verdict.Busy _ -> connection.send(callId, refused(ErrorCode.BUSY));
+            case Verdict.Unknown unknown ->
+                    connection.send(callId, new Response.Unknown(unknown.why()));
         }
     }
 
@@ -188,24 +184,20 @@ final class Answers {
 
     /** Converts the outcome of the request with the given number to a response. */
     private Response response(long number, Outcome outcome) {
-        return switch (outcome.kind()) {
-            case SESSION_OPENED -> {
-                Outcome.SessionOpened opened = (Outcome.SessionOpened) outcome;
-                yield new Response.SessionOpened(opened.session(), opened.ttlMillis());
-            }
-            case SESSION_CLOSED -> new Response.SessionClosed();
-            case GRANTED -> {
-                Outcome.Granted granted = (Outcome.Granted) outcome;
-                yield granted(number, granted.token(), granted.deadlineMillis(), SpareTokens.NONE);
-            }
-            case QUEUED -> new Response.Queued(((Outcome.Queued) outcome).position());
-            case CANCELLED -> new Response.Cancelled();
-            case RELEASED -> new Response.Released();
-            case REFUSED -> refused((Outcome.Refused) outcome);
-            case COUNTED -> new Response.Counted(((Outcome.Counted) outcome).remaining());
-            case TRANSACTED -> new Response.Transacted(((Outcome.Transacted) outcome).result());
-            case DONE -> new Response.Done();
-            case OVERTAKEN ->
+        return switch (outcome) {
+            case Outcome.SessionOpened opened ->
+                    new Response.SessionOpened(opened.session(), opened.ttlMillis());
+            case Outcome.SessionClosed _ -> new Response.SessionClosed();
+            case Outcome.Granted granted ->
+                    granted(number, granted.token(), granted.deadlineMillis(), SpareTokens.NONE);
+            case Outcome.Queued queued -> new Response.Queued(queued.position());
+            case Outcome.Cancelled _ -> new Response.Cancelled();
+            case Outcome.Released _ -> new Response.Released();
+            case Outcome.Refused refused -> refused(refused);
+            case Outcome.Counted counted -> new Response.Counted(counted.remaining());
+            case Outcome.Transacted transacted -> new Response.Transacted(transacted.result());
+            case Outcome.Done _ -> new Response.Done();
+            case Outcome.Overtaken _ ->
                     throw new IllegalStateException(
                             "not an outcome of a client's command: " + outcome);
         };

@@ -32,9 +32,9 @@ public interface ClientChannel {
         flush();
     }
 
-    /** Returns how many bytes wait for the client to read them. */
-    default long bufferedBytes() {
-        return 0;
+    /** Whether too much waits for the client to read it. */
+    default boolean isBacklogged() {
+        return false;
     }
 
     /**

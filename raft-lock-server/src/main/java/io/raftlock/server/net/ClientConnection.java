@@ -40,9 +40,6 @@ public final class ClientConnection {
      */
     private static final long REOPEN_TIMEOUT_MILLIS = 2_000;
 
-    /** A keep-alive's answer waits behind at most this much, and one more answer to a query. */
-    private static final int MAX_BACKLOG_BYTES = 256 << 10;
-
     private record Attachment(SessionId session, SessionPresence presence) {}
 
     private final RequestRouter router;
@@ -156,7 +153,7 @@ public final class ClientConnection {
 
     /** Whether so much waits for the client that it gets no further answers to queries. */
     boolean isBacklogged() {
-        return isClosed || channel.bufferedBytes() > MAX_BACKLOG_BYTES;
+        return isClosed || channel.isBacklogged();
     }
 
     long move() {

@@ -10,7 +10,6 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.ConnectionLog;
 
@@ -25,23 +24,19 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
     static final ConnectionLog CONNECTION_LOG = new ConnectionLog("client port");
 
     private final ConnectionLimit limit;
-    private final BufferMeter meter;
     private final Function<ClientChannel, ClientConnection> connectionFactory;
     private @Nullable ClientConnection connection;
     private boolean hasFailed;
 
     ClientHandler(
-            ConnectionLimit limit,
-            BufferMeter meter,
-            Function<ClientChannel, ClientConnection> connectionFactory) {
-        this.meter = meter;
+            ConnectionLimit limit, Function<ClientChannel, ClientConnection> connectionFactory) {
         this.limit = limit;
         this.connectionFactory = connectionFactory;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        connection = connectionFactory.apply(new NettyChannel(ctx.channel(), limit, meter));
+        connection = connectionFactory.apply(new NettyChannel(ctx.channel(), limit));
     }
 
     @Override

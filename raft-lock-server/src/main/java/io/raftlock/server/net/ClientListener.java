@@ -147,25 +147,21 @@ public final class ClientListener implements AutoCloseable {
         if (currentFrontEnd == null) {
             channel.close();
         } else if (limit.admit(channel, nowNanos)) {
-            BufferMeter meter =
-                    new BufferMeter(
-                            BufferBudget.OF_PROCESS,
-                            channel,
-                            ClientHandler.CONNECTION_LOG,
-                            ProtocolLimits.MAX_FRAME_BYTES);
             addHandlers(
                     channel,
                     new Backpressure(ClientHandler.CONNECTION_LOG),
                     new ClientHandler(
                             limit,
-                            meter,
                             clientChannel ->
                                     currentFrontEnd.open(
                                             clientChannel,
                                             busyRefusalCount::incrementAndGet,
                                             () -> limit.trust(channel))));
-            // With short turns, a crowd that floods the port delays a keep-alive by little.
-            meter.install(channel.pipeline(), /* readsPerTurn= */ 1);
+            BufferMeter.install(
+                    BufferBudget.OF_PROCESS,
+                    channel,
+                    ClientHandler.CONNECTION_LOG,
+                    ProtocolLimits.MAX_FRAME_BYTES);
         } else {
             boolean isAtLimit = limit.count() >= maxConnections;
             if (isAtLimit) {

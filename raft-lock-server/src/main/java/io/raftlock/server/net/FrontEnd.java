@@ -31,6 +31,7 @@ public final class FrontEnd {
     /** The HTTP acquires that are still waiting, or whose grant no caller has fetched yet. */
     private final UncollectedAcquires uncollected;
 
+    private final NodeFacts facts;
     private final Answers answers;
     private final RequestRouter router;
     private volatile @Nullable Relays relays;
@@ -49,6 +50,7 @@ public final class FrontEnd {
             ConnectedSessions sessions,
             KeepAlives keepAlives,
             long stateLimitBytes) {
+        this.facts = facts;
         this.sessions = sessions;
         this.clock = clock;
         uncollected = new UncollectedAcquires(log, clock::leaderNanos);
@@ -117,6 +119,10 @@ public final class FrontEnd {
                         request);
     }
 
+    public String ownAddress() {
+        return facts.ownAddress();
+    }
+
     /** Whether these credentials identify a user that this node knows. */
     public boolean knowsCaller(String certificateName, @Nullable Login login) {
         return router.isAuthenticated(Caller.of("", certificateName, login, router.isClosed()));
@@ -131,13 +137,13 @@ public final class FrontEnd {
 
     /** Pushes a state machine event, such as a grant to a waiter, to the affected client. */
     void deliver(Notice notice) {
-        switch (notice.kind()) {
-            case SESSION_STARTED -> {}
-            case SESSION_ENDED -> sessionEnded((Notice.SessionEnded) notice);
-            case WAITER_GRANTED -> waiterGranted((Notice.WaiterGranted) notice);
-            case WAITER_REFUSED -> waiterRefused((Notice.WaiterRefused) notice);
-            case HOLD_ENDED -> holdEnded((Notice.HoldEnded) notice);
-            case HOLD_RECALLED -> holdRecalled((Notice.HoldRecalled) notice);
+        switch (notice) {
+            case Notice.SessionStarted _ -> {}
+            case Notice.SessionEnded ended -> sessionEnded(ended);
+            case Notice.WaiterGranted granted -> waiterGranted(granted);
+            case Notice.WaiterRefused refused -> waiterRefused(refused);
+            case Notice.HoldEnded ended -> holdEnded(ended);
+            case Notice.HoldRecalled recalled -> holdRecalled(recalled);
         }
     }
 

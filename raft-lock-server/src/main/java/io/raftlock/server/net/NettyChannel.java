@@ -34,12 +34,12 @@ final class NettyChannel implements ClientChannel {
     /** Guarded by this object. */
     private @Nullable ByteBuf frames;
 
-    /** Wraps a channel whose TLS handshake, if any, is complete. */
-    NettyChannel(Channel channel, ConnectionLimit limit, BufferMeter meter) {
+    /** Wraps a metered channel whose TLS handshake, if any, is complete. */
+    NettyChannel(Channel channel, ConnectionLimit limit) {
         this.limit = limit;
         this.channel = channel;
         this.writer = SocketWriter.of(channel);
-        this.meter = meter;
+        meter = channel.pipeline().get(BufferMeter.class);
         flushOnLoop = new CoalescedTask(channel.eventLoop(), this::flushNow);
         channel.closeFuture().addListener(closed -> ReferenceCountUtil.release(take()));
     }
@@ -65,8 +65,8 @@ final class NettyChannel implements ClientChannel {
     }
 
     @Override
-    public long bufferedBytes() {
-        return meter.bytes();
+    public boolean isBacklogged() {
+        return meter.isBacklogged();
     }
 
     @Override

@@ -158,7 +158,6 @@ final class RelayedClients implements RelayLink.Owner {
 
         @Override
         public void add(ResponseFrame frame) {
-
             stream.write(out -> FramePipeline.writeFrame(frame, out));
         }
 
@@ -173,8 +172,8 @@ final class RelayedClients implements RelayLink.Owner {
         }
 
         @Override
-        public long bufferedBytes() {
-            return stream.share.bytes();
+        public boolean isBacklogged() {
+            return stream.share.isBacklogged();
         }
 
         @Override

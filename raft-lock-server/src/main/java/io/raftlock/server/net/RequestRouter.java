@@ -183,186 +183,127 @@ public final class RequestRouter {
     void route(ClientConnection connection, RequestFrame frame) {
         long callId = frame.callId();
         Request request = frame.request();
-        switch (request.kind()) {
+        switch (request) {
             // Served by any node, to any caller.
-            case HELLO ->
+            case Request.Hello _ ->
                     connection.send(
                             callId,
                             new Response.Refused(ErrorCode.MALFORMED, "Hello was sent twice"));
-            case AUTHENTICATE ->
-                    connection.authenticate(frame, ((Request.Authenticate) request).login());
-            case RELAY -> {
-                connection.use((Request.Relay) request);
-                routes.relay(connection, callId, (Request.Relay) request);
+            case Request.Authenticate authenticate ->
+                    connection.authenticate(frame, authenticate.login());
+            case Request.Relay relay -> {
+                connection.use(relay);
+                routes.relay(connection, callId, relay);
             }
-            case STAND_BY -> {
+            case Request.StandBy _ -> {
                 connection.standBy();
                 quotas.release(connection);
                 routes.describe(connection, callId);
             }
-            case STATUS -> facts.status(status -> connection.send(callId, status));
-            case MEMBERS -> facts.members(members -> connection.send(callId, members));
-            case DESCRIBE_MEMBERSHIP, DESCRIBE_CLUSTER, DESCRIBE_PROGRESS ->
+            case Request.Status _ -> facts.status(status -> connection.send(callId, status));
+            case Request.Members _ -> facts.members(members -> connection.send(callId, members));
+            case Request.DescribeMembership _,
+                    Request.DescribeCluster _,
+                    Request.DescribeProgress _ ->
                     administration.handle(request, response -> connection.send(callId, response));
-            case DESCRIBE_NODE -> connection.send(callId, facts.info());
-            case DESCRIBE_REDIS_PORT ->
+            case Request.DescribeNode _ -> connection.send(callId, facts.info());
+            case Request.DescribeRedisPort _ ->
                     connection.send(callId, new Response.RedisPort(facts.redisAddress()));
-            case DESCRIBE_CERTIFICATES ->
+            case Request.DescribeCertificates _ ->
                     connection.send(callId, new Response.Certificates(facts.certificateWarnings()));
-            case DESCRIBE_EXPOSURE ->
+            case Request.DescribeExposure _ ->
                     connection.send(callId, new Response.Exposure(facts.exposure()));
 
             // Session and lock requests, served only by the leader.
-            case OPEN_SESSION ->
+            case Request.OpenSession open ->
                     toPropose(
                             connection,
                             callId,
-                            () ->
-                                    sessionCalls.openSession(
-                                            connection, callId, (Request.OpenSession) request));
-            case ATTACH ->
+                            () -> sessionCalls.openSession(connection, callId, open));
+            case Request.Attach attach ->
                     onLeader(
                             connection,
                             callId,
-                            () ->
-                                    sessionCalls.attach(
-                                            connection, callId, (Request.Attach) request));
-            case CLOSE_SESSION ->
+                            () -> sessionCalls.attach(connection, callId, attach));
+            case Request.CloseSession close ->
                     toPropose(
                             connection,
                             callId,
-                            () ->
-                                    sessionCalls.closeSession(
-                                            connection, callId, (Request.CloseSession) request));
-            case GIVE_UP_SESSION -> {
-                Request.CloseSession close = ((Request.GiveUpSession) request).close();
-                toPropose(
-                        connection,
-                        callId,
-                        () -> sessionCalls.giveUpSession(connection, callId, close));
-            }
-            case KEEP_ALIVE ->
+                            () -> sessionCalls.closeSession(connection, callId, close));
+            case Request.GiveUpSession(Request.CloseSession close) ->
+                    toPropose(
+                            connection,
+                            callId,
+                            () -> sessionCalls.giveUpSession(connection, callId, close));
+            case Request.KeepAlive keepAlive ->
                     onLeader(
                             connection,
                             callId,
-                            () ->
-                                    sessionCalls.keepAlive(
-                                            connection, frame, (Request.KeepAlive) request));
-            case FIRST_ATTEMPT -> {
-                Request.Transact transact = ((Request.FirstAttempt) request).request();
+                            () -> sessionCalls.keepAlive(connection, frame, keepAlive));
+            case Request.FirstAttempt(Request.Transact transact) -> {
                 if (checkLeader(connection, callId)
                         && sessionCalls.checkAttached(connection, callId, transact.session())) {
                     keys.firstAttempt(connection, callId, transact);
                 }
             }
-            case READ_VERSIONS -> {
-                Request.ReadVersions read = (Request.ReadVersions) request;
+            case Request.ReadVersions read -> {
                 if (checkLeader(connection, callId)
                         && sessionCalls.checkAttached(connection, callId, read.session())) {
                     keys.readVersions(connection, callId, read);
                 }
             }
-            case IN_USE -> routeInUse(connection, callId, (Request.InUse) request);
-            case CALLER_LEFT -> routeCallerLeft(connection, callId, (Request.CallerLeft) request);
-            case ACQUIRE,
-                    ACQUIRE_WITH_OPTIONS,
-                    CANCEL_ACQUIRE,
-                    RELEASE,
-                    EXTEND_HOLD,
-                    DETACH_HOLD,
-                    TAKE_UP,
-                    RESIZE_SEMAPHORE,
-                    RESIZE_WITH_LIFETIME,
-                    COUNT_DOWN,
-                    COUNT_DOWN_WITH_LIFETIME,
-                    DELETE,
-                    TRANSACT,
-                    RENEW_TOKENS ->
-                    routeNumbered(connection, callId, (Request.Numbered) request);
+            case Request.InUse inUse -> routeInUse(connection, callId, inUse);
+            case Request.CallerLeft left -> routeCallerLeft(connection, callId, left);
+            case Request.Numbered numbered -> routeNumbered(connection, callId, numbered);
 
             // Queries, whose results are limited to what the caller may inspect.
-            case DESCRIBE ->
-                    inspect(
-                            connection,
-                            frame,
-                            view -> view.holder(((Request.Describe) request).name()));
-            case DESCRIBE_LOCK ->
-                    inspect(
-                            connection,
-                            frame,
-                            view -> view.details(((Request.DescribeLock) request).name()));
-            case INSPECT_LOCK ->
-                    inspect(
-                            connection,
-                            frame,
-                            view -> view.details(((Request.InspectLock) request).name()));
-            case DESCRIBE_CALLER -> inspect(connection, frame, Inspections.View::user);
-            case LIST_LOCKS ->
-                    list(connection, frame, listing -> listing.locks((Request.ListLocks) request));
-            case LIST_STORED ->
+            case Request.Describe query ->
+                    inspect(connection, frame, view -> view.holder(query.name()));
+            case Request.DescribeLock query ->
+                    inspect(connection, frame, view -> view.details(query.name()));
+            case Request.InspectLock query ->
+                    inspect(connection, frame, view -> view.details(query.name()));
+            case Request.DescribeCaller _ -> inspect(connection, frame, Inspections.View::user);
+            case Request.ListLocks query ->
+                    list(connection, frame, listing -> listing.locks(query));
+            case Request.ListStored query ->
+                    list(connection, frame, listing -> listing.stored(query));
+            case Request.DescribeWaits query ->
+                    list(connection, frame, listing -> listing.waits(query));
+            case Request.ListSessions query ->
                     list(
                             connection,
                             frame,
-                            listing -> listing.stored((Request.ListStored) request));
-            case DESCRIBE_WAITS ->
-                    list(
-                            connection,
-                            frame,
-                            listing -> listing.waits((Request.DescribeWaits) request));
-            case LIST_SESSIONS ->
-                    list(
-                            connection,
-                            frame,
-                            listing ->
-                                    listing.sessions(
-                                            (Request.ListSessions) request,
-                                            sessions::silentMillis));
-            case LIST_LOCKS_OF_SESSION ->
-                    list(
-                            connection,
-                            frame,
-                            listing ->
-                                    listing.locksOfSession(
-                                            ((Request.ListLocksOfSession) request).session()));
-            case READ_HISTORY, LIST_BUSIEST, LIST_BUSIEST_FAMILIES ->
+                            listing -> listing.sessions(query, sessions::silentMillis));
+            case Request.ListLocksOfSession query ->
+                    list(connection, frame, listing -> listing.locksOfSession(query.session()));
+            case Request.ReadHistory _, Request.ListBusiest _, Request.ListBusiestFamilies _ ->
                     inspections.history(connection, frame);
 
             // For administrators.
-            case CHANGE_USER -> {
-                UserChange change = ((Request.ChangeUser) request).change();
-                adminRequests.administer(connection, frame, call -> call.changeUser(change));
-            }
-            case SET_QUOTA -> {
-                Quota quota = ((Request.SetQuota) request).quota();
-                adminRequests.administer(
-                        connection,
-                        frame,
-                        call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
-            }
-            case FINALIZE_UPGRADE ->
+            case Request.ChangeUser(_, UserChange change) ->
+                    adminRequests.administer(connection, frame, call -> call.changeUser(change));
+            case Request.SetQuota(_, Quota quota) ->
+                    adminRequests.administer(
+                            connection,
+                            frame,
+                            call -> call.propose(new Command.SetQuota(quota), AuditText.of(quota)));
+            case Request.FinalizeUpgrade _ ->
                     adminRequests.administer(
                             connection, frame, call -> call.finalizeUpgrade(facts.newestFormat()));
-            case LIST_USERS ->
-                    adminRequests.administer(
-                            connection, frame, call -> call.listUsers((Request.ListUsers) request));
-            case LIST_QUOTAS ->
-                    adminRequests.administer(
-                            connection,
-                            frame,
-                            call -> call.listQuotas((Request.ListQuotas) request));
-            case END_SESSION ->
-                    adminRequests.administer(
-                            connection,
-                            frame,
-                            call -> call.endSession((Request.EndSession) request));
-            case CHANGE_MEMBERSHIP, READ_BACKUP, TRANSFER_LEADERSHIP ->
+            case Request.ListUsers query ->
+                    adminRequests.administer(connection, frame, call -> call.listUsers(query));
+            case Request.ListQuotas query ->
+                    adminRequests.administer(connection, frame, call -> call.listQuotas(query));
+            case Request.EndSession end ->
+                    adminRequests.administer(connection, frame, call -> call.endSession(end));
+            case Request.ChangeMembership _, Request.ReadBackup _, Request.TransferLeadership _ ->
                     adminRequests.administer(connection, frame, call -> call.delegate(request));
 
             // These need only the right to force the release of the named locks.
-            case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION ->
-                    adminRequests.forceRelease(connection, frame, (Request.ForceRelease) request);
-            case FORCE_DELETE ->
-                    adminRequests.forceDelete(connection, frame, (Request.ForceDelete) request);
+            case Request.ForceRelease release ->
+                    adminRequests.forceRelease(connection, frame, release);
+            case Request.ForceDelete delete -> adminRequests.forceDelete(connection, frame, delete);
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftlock.server.lock.StoredEntry;
 import io.raftlock.server.lock.User;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -67,7 +68,7 @@ final class StoredScan {
     }
 
     private String lastName() {
-        return entries.isEmpty() ? "" : entries.get(entries.size() - 1).name().value();
+        return entries.isEmpty() ? "" : entries.getLast().name().value();
     }
 
     /**
@@ -86,7 +87,7 @@ final class StoredScan {
                 prefixes.add(candidate);
             }
         }
-        return prefixes;
+        return Collections.unmodifiableList(prefixes);
     }
 
     /** Returns a string that sorts just before all names with the prefix. */

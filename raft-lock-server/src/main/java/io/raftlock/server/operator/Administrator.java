@@ -41,23 +41,22 @@ public final class Administrator implements Administration {
 
     @Override
     public void handle(Request request, Consumer<Response> callback) {
-        if (request instanceof Request.DescribeMembership) {
-            Membership members = group.membership();
-            callback.accept(
-                    new Response.Membership(members.version(), MemberViews.describe(members)));
-        } else if (request instanceof Request.DescribeCluster) {
-            callback.accept(group.view());
-        } else if (request instanceof Request.DescribeProgress) {
-            callback.accept(group.progress());
-        } else if (request instanceof Request.ChangeMembership change) {
-            changeMembership(change.change(), callback);
-        } else if (request instanceof Request.ReadBackup read) {
-            backups.read(read, withLeaderAddress(callback));
-        } else if (request instanceof Request.TransferLeadership transfer) {
-            transferLeadership(transfer.memberId(), withLeaderAddress(callback));
-        } else {
-            callback.accept(
-                    new Response.Refused(ErrorCode.MALFORMED, "not an administrative request"));
+        switch (request) {
+            case Request.DescribeMembership _ -> {
+                Membership members = group.membership();
+                callback.accept(
+                        new Response.Membership(members.version(), MemberViews.describe(members)));
+            }
+            case Request.DescribeCluster _ -> callback.accept(group.view());
+            case Request.DescribeProgress _ -> callback.accept(group.progress());
+            case Request.ChangeMembership change -> changeMembership(change.change(), callback);
+            case Request.ReadBackup read -> backups.read(read, withLeaderAddress(callback));
+            case Request.TransferLeadership transfer ->
+                    transferLeadership(transfer.memberId(), withLeaderAddress(callback));
+            default ->
+                    callback.accept(
+                            new Response.Refused(
+                                    ErrorCode.MALFORMED, "not an administrative request"));
         }
     }
 

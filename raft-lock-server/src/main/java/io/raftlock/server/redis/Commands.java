@@ -350,9 +350,7 @@ final class Commands {
                         (credentials == null
                                         ? CompletableFuture.completedFuture(Reply.OK)
                                         : logIn(credentials))
-                                .thenApply(
-                                        unused ->
-                                                completeHello(Integer.parseInt(requestedVersion))));
+                                .thenApply(_ -> completeHello(Integer.parseInt(requestedVersion))));
     }
 
     private Reply completeHello(int newVersion) {
@@ -362,9 +360,7 @@ final class Commands {
 
     private Task auth(List<String> words) {
         Words.requireCount(words, 2, 3);
-        Login login =
-                parseLogin(
-                        words.size() == 2 ? "default" : words.get(1), words.get(words.size() - 1));
+        Login login = parseLogin(words.size() == 2 ? "default" : words.get(1), words.getLast());
         return Task.exclusive(() -> logIn(login));
     }
 
@@ -381,7 +377,7 @@ final class Commands {
                 .of(newCaller)
                 .authenticate()
                 .thenApply(
-                        unused -> {
+                        _ -> {
                             caller = newCaller;
                             markAuthenticated();
                             return Reply.OK;

@@ -313,7 +313,7 @@ final class KeyCalls {
     private Object getAndDelete() {
         int key = singleKey();
         Object value = branch.value(key);
-        boolean unused = delete(key);
+        boolean _ = delete(key);
         return value;
     }
 

@@ -52,10 +52,10 @@ final class LockSubscriber {
             if (locks.stream().noneMatch(lock -> channels.mayWatch(caller, lock))) {
                 permitted =
                         permitted.thenCompose(
-                                unused -> upstreams.of(caller).readVersions(locks.subList(0, 1)));
+                                _ -> upstreams.of(caller).readVersions(locks.subList(0, 1)));
             }
         }
-        return permitted.thenApply(unused -> add(requested, caller, names));
+        return permitted.thenApply(_ -> add(requested, caller, names));
     }
 
     private static List<LockName> locksOf(String channel, KeyNames names) {

@@ -84,7 +84,7 @@ final class LuaLexer {
 
     private void skipComment() {
         if (bracketLevel() >= 0) {
-            String unused = longString();
+            String _ = longString();
             return;
         }
         while (position < source.length() && peek(0) != '\n' && peek(0) != '\r') {

@@ -109,6 +109,7 @@ final class LuaLibrary {
         return new Status(true, line.contains(" ") ? line : "ERR " + line);
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private Object toText(Object value) {
         if (value instanceof LuaValues.StoredValue stored) {
             return branch.existed(stored.key()) ? stored : "false";
@@ -119,6 +120,7 @@ final class LuaLibrary {
         return value instanceof Boolean ? value.toString() : LuaValues.text(value);
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private String typeOf(Object value) {
         if (value instanceof LuaValues.StoredValue stored) {
             return branch.existed(stored.key()) ? "string" : "boolean";

@@ -18,6 +18,7 @@ final class LuaOperators {
         this.branch = branch;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     boolean isTrue(Object value) {
         if (value instanceof StoredValue stored) {
             return branch.existed(stored.key());

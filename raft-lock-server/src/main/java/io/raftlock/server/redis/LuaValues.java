@@ -37,6 +37,7 @@ final class LuaValues {
      * A table with the keys 1, 2 and so on. Gaps are not allowed, because they make the length
      * undefined in Lua.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     static final class Table {
         private final List<Object> elements = new ArrayList<>();
 
@@ -164,6 +165,7 @@ final class LuaValues {
     }
 
     /** Converts a string or a whole number to a string, and refuses any other value. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     static String text(Object value) {
         if (value instanceof String text) {
             return text;

@@ -99,32 +99,26 @@ final class LuaWalk {
     private @Nullable Object run(Statement statement) {
         descend();
         Object result = null;
-        if (statement instanceof Lua.Block block) {
-            result = run(block, List.of(), List.of());
-        } else if (statement instanceof Lua.If test) {
-            result =
-                    run(
-                            operators.isTrue(evaluate(test.condition()))
-                                    ? test.then()
-                                    : test.otherwise());
-        } else if (statement instanceof Lua.Return returnStatement) {
-            result = evaluate(returnStatement.value());
-        } else if (statement instanceof Lua.Local local) {
-            declare(local.names(), evaluateAll(local.values()));
-        } else if (statement instanceof Lua.Evaluate call) {
-            evaluate(call.call());
-        } else if (statement instanceof Lua.Assign assign) {
-            assign(assign.target(), assign.value());
-        } else if (statement instanceof Lua.ForEach loop) {
-            result = forEach(loop);
-        } else if (statement instanceof Lua.ForRange loop) {
-            result = forRange(loop);
-        } else if (statement instanceof Lua.LocalFunction function) {
-            Variable functionVariable = new Variable(function.name(), NIL, scope);
-            functionVariable.value = new Closure(function, functionVariable);
-            scope = functionVariable;
-        } else {
-            result = BREAK;
+        switch (statement) {
+            case Lua.Block block -> result = run(block, List.of(), List.of());
+            case Lua.If test ->
+                    result =
+                            run(
+                                    operators.isTrue(evaluate(test.condition()))
+                                            ? test.then()
+                                            : test.otherwise());
+            case Lua.Return returnStatement -> result = evaluate(returnStatement.value());
+            case Lua.Local local -> declare(local.names(), evaluateAll(local.values()));
+            case Lua.Evaluate call -> evaluate(call.call());
+            case Lua.Assign assign -> assign(assign.target(), assign.value());
+            case Lua.ForEach loop -> result = forEach(loop);
+            case Lua.ForRange loop -> result = forRange(loop);
+            case Lua.LocalFunction function -> {
+                Variable functionVariable = new Variable(function.name(), NIL, scope);
+                functionVariable.value = new Closure(function, functionVariable);
+                scope = functionVariable;
+            }
+            case Lua.Break _ -> result = BREAK;
         }
         depth--;
         return result;
@@ -217,24 +211,20 @@ final class LuaWalk {
 
     private Object evaluate(Expression expression) {
         descend();
-        Object value;
-        if (expression instanceof Lua.Constant constant) {
-            value = constant.value();
-        } else if (expression instanceof Lua.Name name) {
-            value = variable(name.name());
-        } else if (expression instanceof Lua.Index index) {
-            value = element(evaluate(index.table()), evaluate(index.key()));
-        } else if (expression instanceof Lua.Call call) {
-            value = call(evaluate(call.function()), evaluateAll(call.arguments()));
-        } else if (expression instanceof Lua.Binary binary) {
-            value = binary(binary);
-        } else if (expression instanceof Lua.Unary unary) {
-            value = operators.unary(unary.operator(), evaluate(unary.operand()));
-        } else if (expression instanceof Lua.ReplyTable reply) {
-            value = new Status(reply.isError(), LuaLibrary.line(evaluate(reply.line())));
-        } else {
-            value = new Table(evaluateAll(((Lua.ListOf) expression).elements()));
-        }
+        Object value =
+                switch (expression) {
+                    case Lua.Constant constant -> constant.value();
+                    case Lua.Name name -> variable(name.name());
+                    case Lua.Index index -> element(evaluate(index.table()), evaluate(index.key()));
+                    case Lua.Call call ->
+                            call(evaluate(call.function()), evaluateAll(call.arguments()));
+                    case Lua.Binary binary -> binary(binary);
+                    case Lua.Unary unary ->
+                            operators.unary(unary.operator(), evaluate(unary.operand()));
+                    case Lua.ReplyTable reply ->
+                            new Status(reply.isError(), LuaLibrary.line(evaluate(reply.line())));
+                    case Lua.ListOf list -> new Table(evaluateAll(list.elements()));
+                };
         depth--;
         return value;
     }

@@ -181,6 +181,7 @@ final class Multi {
                 .allMatch(each -> branch.hadVersion(branch.key(each.getKey()), each.getValue()));
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private static Object results(Branch branch, List<Function<Branch, Object>> evaluators) {
         List<Object> results = new ArrayList<>();
         for (Function<Branch, Object> evaluator : evaluators) {

@@ -194,6 +194,7 @@ final class Plan {
         return key.token() == 0 ? ifMissing : new Reply.Int(key.token());
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private static Reply constant(Object value) {
         if (value instanceof Reply reply) {
             return reply;

@@ -60,7 +60,7 @@ final class PlanContext {
      */
     Bytes receiptId(String name, String result) {
         return receiptIds.computeIfAbsent(
-                List.of(name, result), unused -> shortHash(names.database() + name + result));
+                List.of(name, result), _ -> shortHash(names.database() + name + result));
     }
 
     private static Bytes shortHash(String text) {
@@ -68,7 +68,7 @@ final class PlanContext {
     }
 
     int key(String word) {
-        return keysByWord.computeIfAbsent(word, unused -> key(names.lockNameOf(word)));
+        return keysByWord.computeIfAbsent(word, _ -> key(names.lockNameOf(word)));
     }
 
     /** Returns the index of a key, adding the key if it is new. */

@@ -152,12 +152,11 @@ public final class RedisListener implements AutoCloseable {
                         new RespDecoder(),
                         new Backpressure(RedisConnection.CLOSE_LOG),
                         connection);
-        new BufferMeter(
-                        BufferBudget.OF_PROCESS,
-                        channel,
-                        RedisConnection.CLOSE_LOG,
-                        RespDecoder.MAX_EVAL_BYTES)
-                .install(channel.pipeline(), /* readsPerTurn= */ 16);
+        BufferMeter.install(
+                BufferBudget.OF_PROCESS,
+                channel,
+                RedisConnection.CLOSE_LOG,
+                RespDecoder.MAX_EVAL_BYTES);
     }
 
     /**
@@ -215,7 +214,7 @@ public final class RedisListener implements AutoCloseable {
         Channel channel = listening;
         if (channel != null) {
             Sockets.close(channel);
-            Runnable unused = Sockets.schedule(channel, openConnections::closeThoseThatStay, 0);
+            Runnable _ = Sockets.schedule(channel, openConnections::closeThoseThatStay, 0);
         }
     }
 

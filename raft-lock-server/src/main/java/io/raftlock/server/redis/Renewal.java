@@ -101,7 +101,7 @@ record Renewal(List<Plan> parts) {
 
     private static CompletableFuture<Reply> combine(List<CompletableFuture<Reply>> replies) {
         return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-                .handle((unused, failure) -> replyOf(replies, failure));
+                .handle((_, failure) -> replyOf(replies, failure));
     }
 
     private static Reply replyOf(
@@ -121,8 +121,7 @@ record Renewal(List<Plan> parts) {
 
     private static boolean isRefused(CompletableFuture<Reply> reply) {
         return reply.handle(
-                        (unused, failure) ->
-                                failure != null && failure.getCause() instanceof Refusal)
+                        (_, failure) -> failure != null && failure.getCause() instanceof Refusal)
                 .join();
     }
 }

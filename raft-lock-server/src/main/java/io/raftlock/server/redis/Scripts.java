@@ -59,16 +59,16 @@ final class Scripts {
     /** Handles SCRIPT LOAD and SCRIPT EXISTS. */
     Reply handleScriptCommand(List<String> words) {
         Words.requireCount(words, 2, Integer.MAX_VALUE);
-        switch (Words.upper(words.get(1))) {
+        return switch (Words.upper(words.get(1))) {
             case "LOAD" -> {
                 Words.requireCount(words, 3, 3);
                 String hash = hash(words.get(2));
                 add(loadedScripts, hash, words.get(2));
-                return new Reply.Bulk(hash);
+                yield new Reply.Bulk(hash);
             }
             case "EXISTS" -> {
                 Words.requireCount(words, 3, Integer.MAX_VALUE);
-                return new Reply.Array(
+                yield new Reply.Array(
                         words.stream()
                                 .skip(2)
                                 .<Reply>map(hash -> new Reply.Int(lookUp(hash) == null ? 0 : 1))
@@ -77,7 +77,7 @@ final class Scripts {
             default ->
                     throw new Refusal(
                             "ERR SCRIPT has only LOAD and EXISTS here: scripts are shared with other clients, and are evicted as needed");
-        }
+        };
     }
 
     private Lua.Block find(String hash) {

@@ -387,7 +387,7 @@ final class LeaderTerm {
         // If the verdict is unknown, the expiry may still be applied, so the keep-alives keep
         // waiting and the expiry is proposed again. Once the second proposal has been applied, the
         // first has been applied too, or never will be.
-        if (verdict.kind() != Verdict.Kind.UNKNOWN) {
+        if (!(verdict instanceof Verdict.Unknown)) {
             expiringSessions.remove(session);
             expiry.pendingReplies.forEach(reply -> answer(session, reply));
         }
@@ -411,7 +411,7 @@ final class LeaderTerm {
      */
     private void onHoldExpiryVerdict(Command.ExpireHold command, Verdict verdict) {
         expiringHolds.remove(command);
-        if (expiringHolds.isEmpty() && verdict.kind() == Verdict.Kind.DONE) {
+        if (expiringHolds.isEmpty() && verdict instanceof Verdict.Done) {
             expireHolds(log.read(LockStateMachine::clockMillis));
         }
     }
@@ -435,7 +435,7 @@ final class LeaderTerm {
 
     private void onStampVerdict(Verdict verdict) {
         isStampInFlight = false;
-        if (verdict.kind() == Verdict.Kind.DONE) {
+        if (verdict instanceof Verdict.Done) {
             proposeStampIfDue(log.read(LockStateMachine::clockMillis));
         }
     }

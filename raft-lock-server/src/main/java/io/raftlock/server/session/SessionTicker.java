@@ -207,7 +207,7 @@ public final class SessionTicker {
         boolean isLate = latenessNanos > PAUSE_THRESHOLD_NANOS;
         long excludedNanos = Math.max(0, latenessNanos - countedPauseNanos());
         starvationNanos += isLate ? Math.min(latenessNanos, STARVED_PAUSE_NANOS) : -intervalNanos;
-        starvationNanos = Math.max(0, Math.min(starvationNanos, 2 * STARVATION_THRESHOLD_NANOS));
+        starvationNanos = Math.clamp(starvationNanos, 0, 2 * STARVATION_THRESHOLD_NANOS);
         lastTickNanos = nowNanos;
         intervalNanos = nextIntervalNanos;
         leaderTime.recordTick(

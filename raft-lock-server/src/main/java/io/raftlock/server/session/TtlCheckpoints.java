@@ -116,7 +116,7 @@ final class TtlCheckpoints {
     private void onResetVerdict(SessionId session, Verdict verdict) {
         resetsInFlight--;
         List<KeepAliveReply> replies = takeReplies(session);
-        if (verdict.kind() == Verdict.Kind.DONE) {
+        if (verdict instanceof Verdict.Done) {
             checkpointedSessions.remove(session);
             uncertainSessions.remove(session);
             replies.forEach(reply -> responder.accept(session, reply));

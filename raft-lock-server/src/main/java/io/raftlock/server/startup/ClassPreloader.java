@@ -71,6 +71,7 @@ final class ClassPreloader {
         return location.startsWith("jar:") ? location : "jar:" + location + "!/";
     }
 
+    @SuppressWarnings("deprecation") // a class loader's URL need not be a valid URI
     private static List<String> classesIn(String location) throws IOException {
         JarURLConnection connection = (JarURLConnection) new URL(location).openConnection();
         connection.setUseCaches(false);
@@ -94,7 +95,7 @@ final class ClassPreloader {
     private static void load(ClassLoader loader, String name) {
         try {
             // Asking for its constructors links the class, but does not initialise it.
-            Constructor<?>[] unused = Class.forName(name, false, loader).getDeclaredConstructors();
+            Constructor<?>[] _ = Class.forName(name, false, loader).getDeclaredConstructors();
         } catch (ClassNotFoundException | LinkageError missingDependency) {
             // Some optional classes of the engine depend on libraries that are absent.
             LOG.debug("{} is not preloaded", name, missingDependency);

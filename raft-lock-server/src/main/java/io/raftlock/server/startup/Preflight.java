@@ -52,7 +52,7 @@ public final class Preflight {
             config.tls().ifPresent(tls -> NodeTls.checkHost(tls, host));
         }
         // Reading the membership file fails if the directory belongs to another node.
-        Optional<String> unused =
+        Optional<String> _ =
                 DataDirectory.membership(
                         config.dataDir(), config.cluster(), config.nodeId(), Function.identity());
         Engine.prepareStorage(config.dataDir());

@@ -166,7 +166,7 @@ public final class NodeTls implements AutoCloseable {
      */
     public static void check(Tls settings, boolean requiresExtendedKeyUsage) {
         try {
-            Contexts unused = read(settings, requiresExtendedKeyUsage);
+            Contexts _ = read(settings, requiresExtendedKeyUsage);
         } catch (IllegalArgumentException invalid) {
             throw new ConfigException("tls", String.valueOf(invalid.getMessage()));
         }

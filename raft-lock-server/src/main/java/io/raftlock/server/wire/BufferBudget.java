@@ -20,8 +20,11 @@ public final class BufferBudget {
                     Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory())
                             / 8);
 
-    /** A share this small is not counted, so ordinary calls never contend for the budget. */
-    private static final int FREE_BYTES = 1 << 10;
+    /** Shares count in whole units, so ordinary calls rarely contend for the budget. */
+    private static final int UNIT_BYTES = 1 << 10;
+
+    /** A keep-alive's answer waits behind at most this much, and one more answer to a query. */
+    private static final int MAX_BACKLOG_BYTES = 256 << 10;
 
     private final long limitBytes;
 
@@ -94,21 +97,25 @@ public final class BufferBudget {
             change(more, /* isProgress= */ false);
         }
 
-        /** Frees bytes that the client has read, or a request that it has finished sending. */
+        /** Frees bytes that the client has read. */
         public void advance(long fewer) {
             change(-fewer, /* isProgress= */ true);
         }
 
         private synchronized void change(long difference, boolean isProgress) {
             bytes += difference;
-            long counted = bytes > FREE_BYTES && !isClosed ? bytes : 0;
+            long counted = isClosed ? 0 : bytes / UNIT_BYTES * UNIT_BYTES;
             if (counted != countedBytes) {
                 count(this, counted, isProgress);
             }
         }
 
-        public synchronized long bytes() {
-            return bytes;
+        /**
+         * Whether the client should read before it gets more. Once half the budget is spent, that
+         * holds for any counted share, so that a crowd cannot keep the node computing answers.
+         */
+        public synchronized boolean isBacklogged() {
+            return isClosed || countedBytes > (totalBytes > limitBytes / 2 ? 0 : MAX_BACKLOG_BYTES);
         }
 
         /** Stops counting for good. Returns false if that has already happened. */

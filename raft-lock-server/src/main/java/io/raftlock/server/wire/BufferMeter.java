@@ -7,31 +7,22 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.FixedRecvByteBufAllocator;
 
 /**
  * Charges a connection's unsent responses and its unfinished request to a {@link BufferBudget}.
- * Owned by the event loop, except for {@link #add} and {@link #bytes}.
+ * Owned by the event loop, except for {@link #add} and {@link #isBacklogged}.
  */
 public final class BufferMeter extends ChannelDuplexHandler {
 
     /** What Netty keeps on the heap for each pending write. */
     private static final int WRITE_OVERHEAD_BYTES = 128;
 
-    /** A decoder keeps the rest of the last read, uncounted, so reads are small. */
-    private static final int READ_BYTES = 2 << 10;
-
     private final BufferBudget budget;
     private final BufferBudget.Share share;
     private final int maxRequestBytes;
     private int unfinishedBytes;
 
-    /**
-     * Creates the meter of a connection, for {@link #install}.
-     *
-     * @param maxRequestBytes the size beyond which the port's decoder keeps nothing of a request
-     */
-    public BufferMeter(
+    private BufferMeter(
             BufferBudget budget, Channel channel, ConnectionLog log, int maxRequestBytes) {
         this.budget = budget;
         this.maxRequestBytes = maxRequestBytes;
@@ -39,14 +30,19 @@ public final class BufferMeter extends ChannelDuplexHandler {
         channel.closeFuture().addListener(closed -> share.close());
     }
 
-    /** Starts to count. The pipeline must begin with its TLS handler, and end with the server's. */
-    public void install(ChannelPipeline pipeline, int readsPerTurn) {
-        pipeline.channel()
-                .config()
-                .setRecvByteBufAllocator(
-                        new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(readsPerTurn));
-        pipeline.addAfter(pipeline.firstContext().name(), null, this);
-        pipeline.addBefore(pipeline.lastContext().name(), null, new RequestEnds());
+    /**
+     * Starts to count. The pipeline must begin with its TLS handler, and end with the server's.
+     *
+     * @param maxRequestBytes the size beyond which the port's decoder keeps nothing of a request
+     */
+    public static void install(
+            BufferBudget budget, Channel channel, ConnectionLog log, int maxRequestBytes) {
+        BufferMeter meter = new BufferMeter(budget, channel, log, maxRequestBytes);
+        channel.config()
+                .setRecvByteBufAllocator(new FairReads(channel.eventLoop(), System::nanoTime));
+        ChannelPipeline pipeline = channel.pipeline();
+        pipeline.addAfter(pipeline.firstContext().name(), null, meter);
+        pipeline.addBefore(pipeline.lastContext().name(), null, meter.new RequestEnds());
     }
 
     private static void drop(Channel channel, ConnectionLog log) {
@@ -66,8 +62,8 @@ public final class BufferMeter extends ChannelDuplexHandler {
         budget.enforce();
     }
 
-    public long bytes() {
-        return share.bytes();
+    public boolean isBacklogged() {
+        return share.isBacklogged();
     }
 
     @Override
@@ -97,7 +93,8 @@ public final class BufferMeter extends ChannelDuplexHandler {
     private final class RequestEnds extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object request) {
-            share.advance(unfinishedBytes);
+            // This is no progress for a client that also has unread responses.
+            share.add(-unfinishedBytes);
             unfinishedBytes = 0;
             ctx.fireChannelRead(request);
         }

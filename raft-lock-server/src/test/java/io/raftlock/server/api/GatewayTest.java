@@ -119,7 +119,7 @@ class GatewayTest {
         script = request -> request instanceof Request.KeepAlive ? ALIVE : null;
         for (long number = 1; number <= 1_000; number++) {
             LockRequest lock = new LockRequest(new LockName("any"), number, 0, "m".repeat(1_000));
-            CompletableFuture<Response> unused =
+            CompletableFuture<Response> _ =
                     gateway.ask(
                             ANYONE,
                             SESSION,

@@ -18,11 +18,13 @@ import org.openqa.selenium.remote.CommandInfo;
 import org.openqa.selenium.remote.HttpCommandExecutor;
 import org.openqa.selenium.remote.RemoteExecuteMethod;
 import org.openqa.selenium.remote.RemoteWebDriver;
+import org.openqa.selenium.remote.http.HttpClient;
 import org.openqa.selenium.remote.http.HttpMethod;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,9 +94,12 @@ final class Browser implements AutoCloseable {
         }
         CommandInfo devTools =
                 new CommandInfo("/session/:sessionId/goog/cdp/execute", HttpMethod.POST);
+        URL url = URI.create("http://" + address).toURL();
         return new RemoteWebDriver(
                 new HttpCommandExecutor(
-                        Map.of(DEV_TOOLS, devTools), URI.create("http://" + address).toURL()),
+                        HttpClient.Factory.createDefault().createClient(url),
+                        Map.of(DEV_TOOLS, devTools),
+                        url),
                 new ImmutableCapabilities(
                         "goog:chromeOptions", Map.of("binary", binary, "args", flags)));
     }

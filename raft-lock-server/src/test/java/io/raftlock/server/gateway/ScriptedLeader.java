@@ -98,6 +98,6 @@ public final class ScriptedLeader implements GatewayPlatform {
     }
 
     private void deliver(Consumer<ResponseFrame> frames, long callId, Response response) {
-        Future<?> unused = schedule(() -> frames.accept(new ResponseFrame(callId, response)), 1);
+        Future<?> _ = schedule(() -> frames.accept(new ResponseFrame(callId, response)), 1);
     }
 }

@@ -28,13 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 class NettyChannelTest {
     private static NettyChannel outboxOf(Channel channel) {
-        BufferMeter meter =
-                new BufferMeter(
-                        new BufferBudget(16 << 20), channel, ClientHandler.CONNECTION_LOG, 0);
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter());
-        meter.install(channel.pipeline(), /* readsPerTurn= */ 16);
-        return new NettyChannel(
-                channel, new ConnectionLimit(1, ClientHandler.CONNECTION_LOG), meter);
+        BufferMeter.install(new BufferBudget(16 << 20), channel, ClientHandler.CONNECTION_LOG, 0);
+        return new NettyChannel(channel, new ConnectionLimit(1, ClientHandler.CONNECTION_LOG));
     }
 
     /** The node closes its port before it stops all threads that answer. */

@@ -49,10 +49,10 @@ class RelayedClientsTest {
     @Test
     void aClientThatLeavesAnswersUnreadGetsNoMoreAnswersToQueries() {
         Line client = nodes.direct(1);
-        client.bufferedBytes = 300 << 10;
+        client.isBacklogged = true;
         assertThat(((Response.Refused) client.ask(QUERY)).code()).isEqualTo(ErrorCode.BUSY);
 
-        client.bufferedBytes = 0;
+        client.isBacklogged = false;
         assertThat(client.ask(QUERY)).isInstanceOf(Response.LockFree.class);
     }
 

@@ -39,19 +39,17 @@ final class TestClient {
         channel = new EmbeddedChannel();
         channel.freezeTime();
         FramePipeline.addServerHandlers(channel.pipeline());
-        BufferMeter meter =
-                new BufferMeter(BufferBudget.OF_PROCESS, channel, ClientHandler.CONNECTION_LOG, 0);
         channel.pipeline()
                 .addLast(
                         new ClientHandler(
                                 new ConnectionLimit(1, ClientHandler.CONNECTION_LOG),
-                                meter,
                                 opened ->
                                         served =
                                                 frontEnd.open(
                                                         opened,
                                                         () -> refusedBusy++,
                                                         () -> isIdentified = true)));
+        BufferMeter.install(BufferBudget.OF_PROCESS, channel, ClientHandler.CONNECTION_LOG, 0);
         // The channel was open before it had the handler, unlike one on the network.
         channel.pipeline().fireChannelActive();
     }

@@ -60,7 +60,7 @@ final class TestRelay {
         final List<Response> pushes = new ArrayList<>();
         final ClientConnection served;
         boolean isSpare;
-        long bufferedBytes;
+        boolean isBacklogged;
 
         private final String certificateName;
         private final Map<Long, Response> answers = new HashMap<>();
@@ -136,8 +136,8 @@ final class TestRelay {
         }
 
         @Override
-        public long bufferedBytes() {
-            return bufferedBytes;
+        public boolean isBacklogged() {
+            return isBacklogged;
         }
 
         @Override

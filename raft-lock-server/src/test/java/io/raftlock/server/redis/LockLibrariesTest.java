@@ -121,7 +121,7 @@ class LockLibrariesTest {
     @Test
     void aWatchedNameThatAJavaClientHasTakenIsNotOverwritten() throws IOException {
         redis.run("WATCH taken");
-        try (LockGrant unused = java.lock("taken").acquire()) {
+        try (LockGrant _ = java.lock("taken").acquire()) {
             assertThat(exec("SET taken me PX 9000")).isEqualTo("nil");
             redis.run("WATCH taken");
             assertThat(exec("SET taken me PX 9000")).asString().startsWith("-REFUSED");
@@ -130,7 +130,7 @@ class LockLibrariesTest {
 
     @Test
     void eachCommandOfARefusedTransactionWithoutWatchGetsTheError() throws IOException {
-        try (LockGrant unused = java.lock("in-use").acquire()) {
+        try (LockGrant _ = java.lock("in-use").acquire()) {
             for (String refused : List.of("SET in-use me PX 9000", "SET forever me NX")) {
                 assertThat((List<?>) exec("SET first me NX PX 9000", refused))
                         .hasSize(2)

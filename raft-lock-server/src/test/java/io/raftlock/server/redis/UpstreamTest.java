@@ -79,7 +79,7 @@ class UpstreamTest {
             leader.advance(1);
         }
 
-        boolean unused = upstream.tick(Upstream.TIMEOUT_NANOS + 1);
+        boolean _ = upstream.tick(Upstream.TIMEOUT_NANOS + 1);
         leader.advance(2_000);
 
         assertThatThrownBy(() -> outcome.getNow(RESULT))
@@ -92,7 +92,7 @@ class UpstreamTest {
         responses = Collections.singletonList(null);
         KeyTransaction large = transaction("SET " + "k".repeat(400) + " me NX PX 9000");
         for (int count = 0; count < 2_000; count++) {
-            CompletableFuture<KeyResult> unused = upstream.transact(large);
+            CompletableFuture<KeyResult> _ = upstream.transact(large);
         }
         leader.advance(100);
         CompletableFuture<KeyResult> renewal = upstream.transact(RENEWAL);

@@ -36,7 +36,7 @@ public final class VirtualRedis {
                                 value,
                                 Long.toString(ttlMillis),
                                 Long.toString(waitMillis)));
-        CompletableFuture<Void> unused = hungUp.thenRun(acquire::abandon);
+        CompletableFuture<Void> _ = hungUp.thenRun(acquire::abandon);
         return acquire.run(CALLER, () -> {})
                 .thenApply(
                         reply ->

@@ -99,7 +99,7 @@ final class AsyncCaller {
     }
 
     private <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, Throwable> then) {
-        CompletableFuture<T> unused =
+        CompletableFuture<T> _ =
                 future.whenComplete(
                         (value, thrown) -> {
                             Throwable failure =

@@ -130,6 +130,7 @@ final class Beliefs {
     }
 
     /** One hold in the hands of a program. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     final class Belief {
         final Call call;
         final long token;

@@ -70,7 +70,7 @@ final class LiveClient implements Traffic {
                 "own-" + process.number,
                 grant -> {
                     own = grant;
-                    var unused = grant.lost().thenAccept(reason -> guarded(() -> lost(reason)));
+                    var _ = grant.lost().thenAccept(reason -> guarded(() -> lost(reason)));
                 },
                 this::hold);
     }
@@ -95,7 +95,7 @@ final class LiveClient implements Traffic {
                     after(
                             holdMillis,
                             () -> {
-                                var unused =
+                                var _ =
                                         grant.releaseAsync()
                                                 .whenComplete((none, failure) -> after(1, again));
                             });
@@ -104,7 +104,7 @@ final class LiveClient implements Traffic {
     }
 
     void acquire(String name, Consumer<LockGrant> granted, Runnable failed) {
-        var unused =
+        var _ =
                 client.lock(name)
                         .acquireAsync()
                         .whenComplete(

@@ -166,8 +166,7 @@ enum Load {
         @Override
         void start(LoadRun run) {
             Runnable worked = run.expectEvery(1_000, "a grant does not reach its caller");
-            CompletableFuture<?> unused =
-                    run.application().client.lock(CROWDED.value()).acquireAsync();
+            CompletableFuture<?> _ = run.application().client.lock(CROWDED.value()).acquireAsync();
             Application crowd = run.application();
             run.world.timeline.inMillis(
                     200,
@@ -260,7 +259,7 @@ enum Load {
             Runnable granted = run.expectEvery(600, "an expired lease keeps its lock");
             Application application = run.application();
             for (int lease = 0; lease < 100; lease++) {
-                CompletableFuture<?> unused =
+                CompletableFuture<?> _ =
                         application
                                 .client
                                 .lock("lease/" + lease)
@@ -269,7 +268,7 @@ enum Load {
             }
             application.repeat(
                     () -> {
-                        LockGrant unused =
+                        LockGrant _ =
                                 application
                                         .client
                                         .lock(JOB.value())
@@ -289,7 +288,7 @@ enum Load {
             AtomicReference<Application> leader = new AtomicReference<>();
             for (int candidates = 0; candidates < 2; candidates++) {
                 Application each = run.application(Duration.ofSeconds(2));
-                Candidate unused =
+                Candidate _ =
                         each.client
                                 .election(JOB.value())
                                 .lead(

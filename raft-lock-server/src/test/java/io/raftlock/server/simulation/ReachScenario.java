@@ -192,7 +192,7 @@ enum ReachScenario {
             String prefix = "x".repeat(480) + set + "/";
             String[] names =
                     IntStream.range(0, 32).mapToObj(lock -> prefix + lock).toArray(String[]::new);
-            var unused =
+            var _ =
                     client.client
                             .lockSet(names)
                             .acquireAsync()
@@ -253,7 +253,7 @@ enum ReachScenario {
                 };
         run.await("the waiter uses no relay", () -> !paused.isEmpty());
         run.pass(RELAY_PAUSE_MILLIS + 100);
-        var unused = grants.get(0).releaseAsync();
+        var _ = grants.get(0).releaseAsync();
         run.pass(100);
         require(grants.size() == 2, "the grant is not pushed to the connection in use");
     }

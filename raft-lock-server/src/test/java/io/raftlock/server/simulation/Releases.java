@@ -46,6 +46,7 @@ final class Releases {
     }
 
     /** A wait was refused as a deadlock. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     void checkDeadlock(Call call) {
         requireNone(call.earlierReleases, hold -> hold.call.caller == call.caller, "a wait");
     }

@@ -50,7 +50,7 @@ final class SimGateways {
         AtomicBoolean isOver = new AtomicBoolean();
         gateway.process.execute(
                 () -> {
-                    CompletableFuture<T> unused =
+                    CompletableFuture<T> _ =
                             request.apply(gateway, hungUp)
                                     .whenComplete(
                                             (response, failure) -> {

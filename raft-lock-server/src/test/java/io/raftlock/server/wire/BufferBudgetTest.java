@@ -60,6 +60,35 @@ class BufferBudgetTest {
         assertThat(dropped).isEmpty();
     }
 
+    @Test
+    void onceHalfTheBudgetIsSpentEveryClientWithUnreadAnswersMustReadFirst() {
+        BufferBudget.Share reader = holding("reader", 100);
+        BufferBudget.Share slow = holding("slow", 2 * KIB);
+        assertThat(slow.isBacklogged()).isFalse();
+
+        BufferBudget.Share crowd = holding("crowd", 60 * KIB);
+        assertThat(slow.isBacklogged()).isTrue();
+        assertThat(reader.isBacklogged()).isFalse();
+
+        crowd.close();
+        assertThat(slow.isBacklogged()).isFalse();
+    }
+
+    @Test
+    void sendingRequestsDoesNotCountAsReading() {
+        EmbeddedChannel sender = connection();
+        EmbeddedChannel newer = connection();
+        sender.writeAndFlush(Unpooled.wrappedBuffer(new byte[45 * KIB]));
+        newer.writeAndFlush(Unpooled.wrappedBuffer(new byte[45 * KIB]));
+        sender.writeInbound(Unpooled.wrappedBuffer(new byte[2 * KIB], new byte[] {'\n'}));
+
+        newer.writeAndFlush(Unpooled.wrappedBuffer(new byte[20 * KIB]));
+
+        assertThat(List.of(sender, newer))
+                .map(EmbeddedChannel::isOpen)
+                .containsExactly(false, true);
+    }
+
     /** Returns a connection whose requests are lines, and whose client never reads. */
     private EmbeddedChannel connection() {
         EmbeddedChannel channel =
@@ -70,8 +99,7 @@ class BufferBudgetTest {
                         },
                         new LineBasedFrameDecoder(1 << 20),
                         new ChannelInboundHandlerAdapter());
-        new BufferMeter(budget, channel, new ConnectionLog("test port"), 40 * KIB)
-                .install(channel.pipeline(), /* readsPerTurn= */ 16);
+        BufferMeter.install(budget, channel, new ConnectionLog("test port"), 40 * KIB);
         return channel;
     }
 

@@ -42,7 +42,7 @@ class SocketsTest {
         long threadsBefore = lookupThreads();
 
         for (int i = 0; i < 200; i++) {
-            Object unused = resolveWithNewBootstrap();
+            Object _ = resolveWithNewBootstrap();
         }
 
         // A lookup may begin before the previous one's thread is back in the pool.

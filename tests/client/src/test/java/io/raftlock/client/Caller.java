@@ -2,7 +2,6 @@ package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -22,16 +21,8 @@ final class Caller implements AutoCloseable {
     private final SynchronousQueue<FutureTask<?>> handedOver = new SynchronousQueue<>();
     private final Thread thread;
 
-    /** Makes plain threads, and virtual ones where there are such. */
     static Stream<ThreadFactory> factories() {
-        ThreadFactory platform = Thread::new;
-        try {
-            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-            Method factory = Class.forName("java.lang.Thread$Builder").getMethod("factory");
-            return Stream.of(platform, (ThreadFactory) factory.invoke(builder));
-        } catch (ReflectiveOperationException olderJdk) {
-            return Stream.of(platform);
-        }
+        return Stream.of(Thread::new, Thread.ofVirtual().factory());
     }
 
     Caller(SimulatedLoop loop) {

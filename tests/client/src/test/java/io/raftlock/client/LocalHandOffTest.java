@@ -53,7 +53,7 @@ class LocalHandOffTest extends CachingClient {
             LockGrant grant = valueOf(queue.remove(0));
             assertThat(queue.stream().limit(10)).noneMatch(CompletableFuture::isDone);
             tokens.add(grant.token().value());
-            CompletableFuture<Void> unused = grant.releaseAsync();
+            CompletableFuture<Void> _ = grant.releaseAsync();
             loop.settle();
         }
         return tokens;
@@ -78,7 +78,7 @@ class LocalHandOffTest extends CachingClient {
     void aCallerThatReleasesAndAsksAgainGoesToTheBack() {
         LockGrant first = grant();
         var queue = queue(1);
-        CompletableFuture<Void> unused = first.releaseAsync();
+        CompletableFuture<Void> _ = first.releaseAsync();
         queue.add(lock.acquireAsync());
         loop.settle();
         assertThat(passOn(queue)).hasSize(2);
@@ -184,7 +184,7 @@ class LocalHandOffTest extends CachingClient {
     @Test
     void aTryNeitherOvertakesTheQueueNorDisturbsIt() {
         var queue = queue(3);
-        CompletableFuture<Void> unused = valueOf(queue.remove(0)).releaseAsync();
+        CompletableFuture<Void> _ = valueOf(queue.remove(0)).releaseAsync();
         var tried = lock.tryAcquireAsync(Duration.ZERO);
         loop.settle();
         assertThat(valueOf(tried)).isEmpty();
@@ -266,7 +266,7 @@ class LocalHandOffTest extends CachingClient {
         var plain = lock.acquireAsync(LOCALLY.localHandOff(0, Duration.ZERO));
         loop.advance(ROUND_TRIP.dividedBy(4));
         var queue = queue(2);
-        CompletableFuture<Void> unused = valueOf(plain).releaseAsync();
+        CompletableFuture<Void> _ = valueOf(plain).releaseAsync();
         loop.advance(SHORT);
         assertThat(passOn(queue)).hasSize(2);
     }

@@ -92,7 +92,7 @@ class SuspendTest extends SocketCluster {
     void aLeaderIsRevokedWithoutAsking() throws Exception {
         CompletableFuture<FencingToken> elected = new CompletableFuture<>();
         CompletableFuture<Boolean> revoked = new CompletableFuture<>();
-        Candidate unused =
+        Candidate _ =
                 sleeper.election("job")
                         .campaign(
                                 new LeaderListener() {

@@ -49,7 +49,7 @@ class TroubledApplicationTest extends SocketCluster {
     }
 
     private void lead() throws InterruptedException {
-        Candidate unused =
+        Candidate _ =
                 troubled.election("job")
                         .lead(
                                 token -> {
@@ -100,7 +100,7 @@ class TroubledApplicationTest extends SocketCluster {
                         .build(TestPlatform.of(loop, transport, 1));
         lead();
         LockGrant grant = troubled.lock("k").acquire();
-        Future<?> unused = loop.thread().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        Future<?> _ = loop.thread().shutdownGracefully(0, 0, TimeUnit.SECONDS);
         interrupted.acquire();
         CompletableFuture<LossReason> lost = grant.lost().toCompletableFuture();
         assertThat(lost.get()).isEqualTo(LossReason.SESSION_EXPIRED);

@@ -105,21 +105,24 @@ final class Internals {
 
     private void addMarked(Trees trees, TreePath path, String prefix) {
         String name;
-        if (path.getLeaf() instanceof ClassTree type) {
-            name = prefix + type.getSimpleName();
-            for (Tree member : type.getMembers()) {
-                addMarked(trees, new TreePath(path, member), name + ".");
+        switch (path.getLeaf()) {
+            case ClassTree type -> {
+                name = prefix + type.getSimpleName();
+                for (Tree member : type.getMembers()) {
+                    addMarked(trees, new TreePath(path, member), name + ".");
+                }
             }
-        } else if (path.getLeaf() instanceof MethodTree method) {
-            name =
-                    prefix
-                            + method.getName()
-                            + simpleNames(
-                                    method.getParameters().stream().map(VariableTree::getType));
-        } else if (path.getLeaf() instanceof VariableTree field) {
-            name = prefix + field.getName();
-        } else {
-            return;
+            case MethodTree method ->
+                    name =
+                            prefix
+                                    + method.getName()
+                                    + simpleNames(
+                                            method.getParameters().stream()
+                                                    .map(VariableTree::getType));
+            case VariableTree field -> name = prefix + field.getName();
+            default -> {
+                return;
+            }
         }
         String comment = trees.getDocComment(path);
         if (comment != null && MARK.matcher(comment).find()) {

@@ -94,7 +94,7 @@ final class Projects {
     /** Returns the loopback address for one of the manual. One node stands for all lock-N. */
     String address(String example) {
         return addresses.computeIfAbsent(
-                example.replaceFirst("^lock-\\d", "lock-1"), unused -> "127.0.0.1:" + ports.next());
+                example.replaceFirst("^lock-\\d", "lock-1"), _ -> "127.0.0.1:" + ports.next());
     }
 
     Path folder(String project) {

@@ -39,7 +39,7 @@ final class RandomLockCalls {
             RLock lock = lock(client, seed, random);
             RLock both = client.getMultiLock(lock, lock(client, seed, random));
             Call call = Call.values()[random.nextInt(Call.values().length)];
-            long owner = random.nextInt(4) == 0 ? 1L << 40 : Thread.currentThread().getId();
+            long owner = random.nextInt(4) == 0 ? 1L << 40 : Thread.currentThread().threadId();
             Object result;
             try {
                 result = make(call, lock, both, owner);

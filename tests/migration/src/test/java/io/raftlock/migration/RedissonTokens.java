@@ -17,7 +17,7 @@ final class RedissonTokens {
                         "return redis.call('raftlock.token', KEYS[1], ARGV[1])",
                         RScript.ReturnType.VALUE,
                         Collections.singletonList(lock.getName()),
-                        redisson.getId() + ":" + Thread.currentThread().getId());
+                        redisson.getId() + ":" + Thread.currentThread().threadId());
         if (token == null) {
             throw new IllegalMonitorStateException(lock.getName() + " is not held");
         }

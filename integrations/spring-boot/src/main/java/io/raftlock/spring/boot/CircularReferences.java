@@ -83,6 +83,7 @@ final class CircularReferences {
      * Runs after those that register jobs and listeners. Spring moves them to the end, because they
      * are {@link MergedBeanDefinitionPostProcessor}s, and so this must be one too.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     record Last(CircularReferences references)
             implements SmartInstantiationAwareBeanPostProcessor, MergedBeanDefinitionPostProcessor {
 

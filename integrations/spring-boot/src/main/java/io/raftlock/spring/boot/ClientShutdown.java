@@ -55,6 +55,7 @@ final class ClientShutdown
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     public void onApplicationEvent(ContextClosedEvent event) {
         // Events of child contexts arrive here too.
         if (event.getApplicationContext() == context

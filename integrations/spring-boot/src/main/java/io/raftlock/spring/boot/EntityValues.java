@@ -20,6 +20,7 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -153,7 +154,7 @@ record EntityValues(SessionImplementor session) {
         for (int i = 0; i < parts.length; i++) {
             all.addAll(collections(composite.getSubtypes()[i], parts[i]));
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Adds the objects that can be changed in place, other than entities and collections. */

@@ -82,7 +82,7 @@ final class KnownProperties {
         if (isGroup(name) && contains(enabled)) {
             return enabled;
         }
-        return all().max(Comparator.comparing(name::endsLike).thenComparing(name::similarity))
+        return all().max(Comparator.comparing(name::endsLike).thenComparingDouble(name::similarity))
                 .orElseThrow();
     }
 

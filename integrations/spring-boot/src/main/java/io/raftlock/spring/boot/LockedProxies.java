@@ -37,6 +37,7 @@ final class LockedProxies {
     }
 
     /** Whether calls on the proxy end at the target. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     static boolean leadsTo(Object proxy, Object target) {
         return layers(proxy).anyMatch(layer -> layer == target);
     }

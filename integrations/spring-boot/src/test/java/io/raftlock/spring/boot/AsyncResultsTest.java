@@ -123,13 +123,12 @@ class AsyncResultsTest extends LedgerTests {
     }
 
     @Test
-    void anAsyncMethodRunsOnAVirtualThreadWhereThereAreSome() {
+    void anAsyncMethodRunsOnAVirtualThread() {
         AtomicReference<Thread> thread = new AtomicReference<>();
 
         jobs.async(() -> thread.set(Thread.currentThread())).join();
 
-        assertThat(thread.get().toString().startsWith("VirtualThread"))
-                .isEqualTo(Runtime.version().feature() >= 21);
+        assertThat(thread.get().toString()).startsWith("VirtualThread");
     }
 
     @Test

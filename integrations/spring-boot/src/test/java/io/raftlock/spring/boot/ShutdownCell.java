@@ -46,12 +46,10 @@ record ShutdownCell(
         WAITS_IN_VAIN
     }
 
-    /** Returns every combination, with virtual threads from Java 21. */
+    /** Returns every combination. */
     static List<ShutdownCell> all() {
-        List<Boolean> virtual =
-                Runtime.version().feature() >= 21 ? List.of(false, true) : List.of(false);
         List<ShutdownCell> cells = new ArrayList<>();
-        for (boolean isVirtual : virtual) {
+        for (boolean isVirtual : List.of(false, true)) {
             for (Holder holder : Holder.values()) {
                 for (Need need : Need.values()) {
                     for (State state : State.values()) {

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** Each propagation and result, with each kind of caller, and on virtual threads from Java 21. */
+/** Each propagation and result, with each kind of caller, and on virtual threads. */
 class TransactionMatrixTest extends LedgerTests {
     @Autowired private Propagations propagations;
     @Autowired private Callers callers;
@@ -93,9 +93,8 @@ class TransactionMatrixTest extends LedgerTests {
             ReflectionUtils.makeAccessible(method);
             for (Caller caller : Caller.values()) {
                 cases.add(new Case(method, caller, false));
-                if (Runtime.version().feature() >= 21) {
-                    cases.add(new Case(method, caller, true));
-                }
+
+                cases.add(new Case(method, caller, true));
             }
         }
         return cases.stream();

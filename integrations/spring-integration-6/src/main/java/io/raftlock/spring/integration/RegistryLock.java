@@ -26,7 +26,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lock() {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lock();
@@ -36,7 +36,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lockInterruptibly();
@@ -61,7 +61,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lockWith(AcquireOptions options) {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lockWith(options);

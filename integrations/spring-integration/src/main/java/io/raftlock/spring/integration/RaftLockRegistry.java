@@ -145,7 +145,7 @@ public final class RaftLockRegistry
     @Override
     public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task)
             throws E, InterruptedException {
-        boolean unused = executeLocked(lockKey, asCallable(task));
+        boolean _ = executeLocked(lockKey, asCallable(task));
     }
 
     /** As {@link #executeLocked(Object, CheckedRunnable)}, with a limit on the wait. */
@@ -153,7 +153,7 @@ public final class RaftLockRegistry
     public <E extends Throwable> void executeLocked(
             Object lockKey, Duration longest, CheckedRunnable<E> task)
             throws E, InterruptedException, TimeoutException {
-        boolean unused = executeLocked(lockKey, longest, asCallable(task));
+        boolean _ = executeLocked(lockKey, longest, asCallable(task));
     }
 
     private static <E extends Throwable> CheckedCallable<Boolean, E> asCallable(

@@ -21,7 +21,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lock() {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lock();
@@ -31,7 +31,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lockInterruptibly();
@@ -60,7 +60,7 @@ final class RegistryLock implements DistributedLock {
 
     @Override
     public void lock(Duration ttl) {
-        boolean unused =
+        boolean _ =
                 exceptions.acquire(
                         () -> {
                             lock.lockWith(AcquireOptions.defaults().maxHold(ttl));

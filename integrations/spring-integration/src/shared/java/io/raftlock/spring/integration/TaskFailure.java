@@ -22,6 +22,7 @@ final class TaskFailure {
     }
 
     /** Adds the task's exception, if there was one, to the exception that has replaced it. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     RuntimeException addTo(RuntimeException reported) {
         if (thrown != null && thrown != reported) {
             reported.addSuppressed(thrown);

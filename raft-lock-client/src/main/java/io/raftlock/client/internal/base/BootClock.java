@@ -61,7 +61,7 @@ public final class BootClock {
         this.uptime = uptime;
         nextCheckNanos = monotonicNanos.getAsLong();
         wallOffsetNanos = wallOffsetAt(nextCheckNanos);
-        boolean unused = measure(wallOffsetNanos);
+        boolean _ = measure(wallOffsetNanos);
     }
 
     public long nanoTime() {
@@ -78,7 +78,7 @@ public final class BootClock {
 
     /** Returns the total length of the suspends so far. */
     public long suspendedNanos() {
-        long unused = nanoTime();
+        long _ = nanoTime();
         return suspendedNanos;
     }
 

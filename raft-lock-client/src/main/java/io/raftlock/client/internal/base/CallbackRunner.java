@@ -61,7 +61,7 @@ final class CallbackRunner implements Runnable {
                 currentCallback = next;
                 next.run();
                 // An interrupt was meant for this callback, not for the next one.
-                boolean unused = Thread.interrupted();
+                boolean _ = Thread.interrupted();
                 if (wasFoundBlocked) {
                     wasFoundBlocked = false;
                     activeRunners.add(this);
@@ -87,6 +87,7 @@ final class CallbackRunner implements Runnable {
     }
 
     /** Returns this runner's state, and removes a blocked runner from {@link #activeRunners}. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     State check(long nowNanos) {
         Runnable callback = currentCallback;
         if (callback == null) {

@@ -104,7 +104,7 @@ public final class CallbackThreads implements Executor {
     private void startRunnerOrScheduleCheck() {
         CallbackRunner runner = newestRunner;
         if (activeRunners.isEmpty() && !isOutOfThreads) {
-            boolean unused = startRunner();
+            boolean _ = startRunner();
         } else if (runner != null && runner.isWaiting()) {
             scheduleCheck(isImmediateCheckScheduled, 0);
         } else {
@@ -189,7 +189,7 @@ public final class CallbackThreads implements Executor {
      */
     void resume() {
         if (!queue.isEmpty() && activeRunners.isEmpty()) {
-            boolean unused = startRunner();
+            boolean _ = startRunner();
         }
     }
 

@@ -2,8 +2,6 @@ package io.raftlock.client.internal.base;
 
 import io.raftlock.io.LogQueue;
 
-import java.security.AccessController;
-import java.security.PrivilegedAction;
 import java.util.concurrent.Executor;
 
 /**
@@ -25,7 +23,7 @@ public final class ClientThreads {
     }
 
     public static Thread daemon(String name, Runnable task) {
-        return isolated(() -> new Daemon(name, task));
+        return isolated(new Daemon(name, task));
     }
 
     /**
@@ -44,17 +42,9 @@ public final class ClientThreads {
         }
     }
 
-    /**
-     * Creates a daemon thread that is isolated from the code that creates it. Without the
-     * privileged action, the thread would retain the protection domains of all classes on the
-     * creator's stack.
-     */
-    @SuppressWarnings({
-        "removal", // there is no other way in Java 17
-        "ThreadPriorityCheck" // otherwise the thread has the priority of its creator
-    })
-    public static Thread isolated(PrivilegedAction<Thread> threadFactory) {
-        Thread thread = AccessController.doPrivileged(threadFactory);
+    /** Makes a new thread a daemon that is isolated from the code that creates it. */
+    @SuppressWarnings("ThreadPriorityCheck") // otherwise the thread has the priority of its creator
+    public static Thread isolated(Thread thread) {
         thread.setDaemon(true);
         thread.setPriority(Thread.NORM_PRIORITY);
         thread.setContextClassLoader(ClientThreads.class.getClassLoader());

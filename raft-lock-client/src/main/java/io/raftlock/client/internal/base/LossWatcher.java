@@ -104,6 +104,7 @@ public final class LossWatcher {
         spareExecutor = executor;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     public synchronized void remove(Watch watch) {
         if (this == URGENT) {
             SHARED.remove(watch);
@@ -143,7 +144,7 @@ public final class LossWatcher {
                 delayNanos = Math.min(delayNanos, check(watch));
             }
             // Clear any interrupt, or parking would return at once.
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             LockSupport.parkNanos(this, delayNanos);
         }
     }

@@ -173,7 +173,7 @@ public final class SupervisedLoop implements Loop {
         }
         try {
             // Throws OutOfMemoryError, which postpones the restart, if the heap is still full.
-            byte[] unused = new byte[HEADROOM_BYTES];
+            byte[] _ = new byte[HEADROOM_BYTES];
             // Fail only the calls that are pending now. Later calls, such as a retry by a caller
             // that this failure wakes, belong to the next generation.
             List<AwaitedCalls.Entry> calls = awaitedCalls.all();

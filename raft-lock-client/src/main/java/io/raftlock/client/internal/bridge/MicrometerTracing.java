@@ -81,7 +81,7 @@ public final class MicrometerTracing implements ClientTracing {
     }
 
     private void runSafely(Runnable applicationCode) {
-        Object unused =
+        Object _ =
                 getSafely(
                         () -> {
                             applicationCode.run();

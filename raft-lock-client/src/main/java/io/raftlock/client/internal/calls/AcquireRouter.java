@@ -125,7 +125,7 @@ public final class AcquireRouter implements SessionKeeper.Owner {
      */
     private void grantLocallyOrFail(ClientSession currentSession, AcquireCall call) {
         if (currentSession.isUsing(call.name()) || localHolds.isReliedOn(call.name())) {
-            boolean unused = outage.fail(call);
+            boolean _ = outage.fail(call);
         } else {
             localHolds.grant(call);
         }

@@ -57,7 +57,7 @@ public final class Commands {
         if (answer instanceof Response.Refused refused && refused.code() == ErrorCode.NOT_HOLDER) {
             return false;
         }
-        Response unused = requireAccepted(name, answer);
+        Response _ = requireAccepted(name, answer);
         return true;
     }
 

@@ -95,7 +95,7 @@ public final class HoldCalls {
             send(new ReleaseCall(hold, promise, null));
         }
         promise.await(loop);
-        Hold unused = promise.get();
+        Hold _ = promise.get();
     }
 
     /**
@@ -123,7 +123,7 @@ public final class HoldCalls {
             call.lost(LossReason.CLIENT_CLOSED);
         }
         promise.await(loop);
-        Hold unused = promise.get();
+        Hold _ = promise.get();
     }
 
     CompletableFuture<Void> releaseAsync(Hold hold) {
@@ -159,7 +159,7 @@ public final class HoldCalls {
             begin(call, () -> router.keeper().asyncReleases().afterOutstanding(call, detach));
         }
         promise.await(loop);
-        Hold unused = promise.get();
+        Hold _ = promise.get();
         return ApiAccess.get().detachedHold(hold.label(), hold.grantedToken(), secret);
     }
 
@@ -235,7 +235,7 @@ public final class HoldCalls {
 
         private void completeFuture() {
             try {
-                Hold unused = promise.get();
+                Hold _ = promise.get();
                 future.complete(null);
             } catch (RuntimeException failure) {
                 future.completeExceptionally(failure);

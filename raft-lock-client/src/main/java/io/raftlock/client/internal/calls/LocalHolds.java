@@ -73,7 +73,7 @@ final class LocalHolds implements Lender {
             call.setBehindLocalHold(true);
             waiters.add(call);
         } else {
-            boolean unused = call.complete(Optional.empty());
+            boolean _ = call.complete(Optional.empty());
         }
         return true;
     }

@@ -80,7 +80,7 @@ final class Nesting {
     /** Removes the entries from the given depth on. Does nothing if the depth is negative. */
     private static void truncate(List<Object> stack, int depth) {
         while (depth >= 0 && stack.size() > depth) {
-            stack.remove(stack.size() - 1);
+            stack.removeLast();
         }
     }
 

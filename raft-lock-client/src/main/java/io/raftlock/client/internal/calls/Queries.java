@@ -74,7 +74,7 @@ public final class Queries {
         long start = loop.nanoTime();
         DescribeCalls.DescribeCall<Response> call =
                 DescribeCalls.ping(CallPromise.forThisThread(loop));
-        Optional<Response> unused = await(call, () -> router.keeper().describe(call), timeout);
+        Optional<Response> _ = await(call, () -> router.keeper().describe(call), timeout);
         return Duration.ofNanos(loop.nanoTime() - start);
     }
 

@@ -71,7 +71,7 @@ final class StageClaim {
     }
 
     private void run(@Nullable Object value, Runnable function) {
-        boolean unused =
+        boolean _ =
                 call(
                         value,
                         () -> {

@@ -181,6 +181,7 @@ public final class Hold {
     }
 
     /** Starts recording metrics. Must be called before the owner receives the hold. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     public void measure(ClientMetrics newMetrics) {
         if (metrics != newMetrics) {
             metrics = newMetrics;
@@ -378,7 +379,7 @@ public final class Hold {
     private State stateAt(long nowNanos) {
         State current = currentState();
         while (current instanceof State.Held held && held.isExpired(nowNanos)) {
-            boolean unused =
+            boolean _ =
                     end(held, held.expiryReason == LossReason.FORCED ? FORCE_RELEASED : TIMED_OUT);
             current = currentState();
         }
@@ -488,6 +489,7 @@ public final class Hold {
      * Ends the hold if it is in the given state. Returns false if another thread has changed the
      * state.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private boolean end(State expectedState, State.Ended endState) {
         boolean isFirst = state.compareAndSet(expectedState, endState);
         if (isFirst && metrics != ClientMetrics.NONE) {

@@ -29,7 +29,7 @@ public final class Holder extends WeakReference<Object> {
 
     public static Holder thisThread() {
         Thread thread = Thread.currentThread();
-        return new Holder(thread, thread.getName(), thread.getId());
+        return new Holder(thread, thread.getName(), thread.threadId());
     }
 
     public static Holder of(LockGrant grant) {

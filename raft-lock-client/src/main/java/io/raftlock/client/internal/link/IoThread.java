@@ -54,7 +54,7 @@ final class IoThread {
         Thread creatorThread =
                 ClientThreads.daemon(
                         NAME + "-maker",
-                        () -> thread = ClientThreads.isolated(() -> new FastThread(task)));
+                        () -> thread = ClientThreads.isolated(new FastThread(task)));
         thread = null;
         creatorThread.start();
         joinUninterruptibly(creatorThread);
@@ -82,6 +82,7 @@ final class IoThread {
     /**
      * Whether a loop returned by {@link #liveLoop} has died or been replaced. Allocates nothing.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     boolean hasDied(EventLoop eventLoop) {
         Thread loopThread = thread;
         return eventLoop != loop

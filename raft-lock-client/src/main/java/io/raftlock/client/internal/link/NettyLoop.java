@@ -116,6 +116,7 @@ public final class NettyLoop implements Loop {
     }
 
     /** A timer on Netty's clock, which stops during a suspend. Owned by the loop. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private final class NettyTimer implements Timer, Runnable {
         private final EventLoop schedulingLoop = eventLoop;
         private final Runnable task;

@@ -120,7 +120,7 @@ public final class NettyTransport implements Transport {
             // Changed TLS files are reloaded in the background, so that a slow disk cannot block
             // the loop. This connection may therefore still use the old files.
             Runnable reloadIfChanged = tls::look;
-            boolean unused = ClientThreads.tryExecute(RELOADS, reloadIfChanged);
+            boolean _ = ClientThreads.tryExecute(RELOADS, reloadIfChanged);
         }
         NettyConnection connection = new NettyConnection(listener, address);
         byte[] ipLiteral =

@@ -81,13 +81,12 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public void lockWith(AcquireOptions options) {
-        boolean unused =
-                acquireForThread(options, spec -> Optional.of(calls.blocking().acquire(spec)));
+        boolean _ = acquireForThread(options, spec -> Optional.of(calls.blocking().acquire(spec)));
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean unused =
+        boolean _ =
                 acquireInterruptibly(
                         AcquireOptions.defaults(),
                         spec -> Optional.of(calls.blocking().acquireInterruptibly(spec)));
@@ -260,6 +259,7 @@ final class ClusterLock implements DistributedLock {
      * Acquires the lock for this thread, and clears the interrupt flag if interrupted, as {@link
      * java.util.concurrent.locks.Lock} specifies.
      */
+    @SuppressWarnings("InterruptedInCatchBlock") // Lock promises to clear the status when it throws
     private boolean acquireInterruptibly(
             AcquireOptions options, Attempt<InterruptedException> attempt)
             throws InterruptedException {
@@ -280,6 +280,7 @@ final class ClusterLock implements DistributedLock {
      * Makes a blocking attempt within a trace span. An election candidate's attempt is not traced,
      * because it may never end.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private <X extends Exception> Optional<Hold> acquireTraced(AcquireSpec spec, Attempt<X> attempt)
             throws X {
         ClientTracing tracing = tracing();
@@ -339,6 +340,7 @@ final class ClusterLock implements DistributedLock {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     public boolean equals(@Nullable Object other) {
         // Each client has one ownerNumbers counter, which therefore identifies the client.
         return other instanceof ClusterLock lock

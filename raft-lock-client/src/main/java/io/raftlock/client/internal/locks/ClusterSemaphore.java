@@ -57,7 +57,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
 
     private void sendResize(int newPermits, long lifetimeMillis) {
         checkPermits(newPermits);
-        Response unused =
+        Response _ =
                 calls.commands()
                         .run(
                                 lockName,

@@ -64,7 +64,7 @@ final class LeaderPoll implements LeaderElection.Observation {
 
     private void poll(DescribeCalls.DescribeCall<LockInfo> call) {
         if (isClosed || router.keeper().state() == SessionState.CLOSED) {
-            boolean unused = call.promise().giveUp();
+            boolean _ = call.promise().giveUp();
         } else {
             router.keeper().describe(call);
         }

@@ -64,7 +64,7 @@ final class Term implements LossWatcher.Watch {
             isInterruptDue = true;
             // Interrupt in the background, because Thread.interrupt() can be slow: it closes any
             // I/O channel on which the worker is blocked.
-            boolean unused = ClientThreads.tryExecute(backgroundExecutor, this::interruptWorker);
+            boolean _ = ClientThreads.tryExecute(backgroundExecutor, this::interruptWorker);
         }
     }
 
@@ -115,7 +115,7 @@ final class Term implements LossWatcher.Watch {
             task.run(grant.token());
         } finally {
             setWorker(null);
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
             loop.unwatch(this);
         }
     }

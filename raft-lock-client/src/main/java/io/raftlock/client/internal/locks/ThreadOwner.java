@@ -145,7 +145,7 @@ final class ThreadOwner {
      * LockLostException}.
      */
     void upgradeFailed(LockKey requestedLock) {
-        LockLostException unused = takeUnreportedLoss(requestedLock.counterpart());
+        LockLostException _ = takeUnreportedLoss(requestedLock.counterpart());
     }
 
     /**

@@ -155,7 +155,7 @@ public final class AcquireCall extends NumberedRequest {
                         spec.proxy(owner), WaitMode.LIMITED, result, null, roundTrip, openCalls);
         // The limit on open calls does not apply, because each proxy represents a caller that has
         // already been admitted.
-        boolean unused = openCalls.add(proxy);
+        boolean _ = openCalls.add(proxy);
         return proxy;
     }
 

@@ -178,7 +178,7 @@ public final class DescribeCalls {
             openQueries.remove(call);
             call.fail(refused);
         } else {
-            Loop.Timer unused = loop.schedule(() -> sendAgain(call), RETRY_PAUSE_NANOS);
+            Loop.Timer _ = loop.schedule(() -> sendAgain(call), RETRY_PAUSE_NANOS);
         }
     }
 

@@ -52,7 +52,7 @@ public final class ExtendCall extends NumberedRequest {
         oldDeadline = hold.deadlineNanos();
         long earliest = LocalDeadlines.earliestEnd(nowNanos, holdMillis);
         if (oldDeadline == null || earliest - oldDeadline < 0) {
-            boolean unused = hold.setDeadline(earliest);
+            boolean _ = hold.setDeadline(earliest);
         }
     }
 

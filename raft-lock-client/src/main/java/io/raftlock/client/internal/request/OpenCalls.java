@@ -63,11 +63,13 @@ public final class OpenCalls {
      * Whether the wait is measured. Waits that may last as long as the application, such as an
      * election candidate's, are excluded.
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private boolean isMeasured(AcquireCall call) {
         return metrics != ClientMetrics.NONE && !call.expectsLongWait();
     }
 
     /** Starts recording metrics for a hold. Must be called before the owner receives the hold. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     void measure(Hold hold) {
         if (metrics != ClientMetrics.NONE && hold.mode().kind() != LockMode.Kind.LATCH) {
             hold.measure(metrics);

@@ -209,7 +209,7 @@ public final class RequestSender {
     public void retry(NumberedRequest request) {
         long scheduledAttachCount = attachCount;
         long number = request.number();
-        Loop.Timer unused =
+        Loop.Timer _ =
                 loop.schedule(
                         () -> {
                             if (scheduledAttachCount == attachCount && number == request.number()) {
@@ -370,7 +370,7 @@ public final class RequestSender {
     private void scheduleOverdueCheck() {
         if (!isOverdueCheckScheduled) {
             isOverdueCheckScheduled = true;
-            Loop.Timer unused = loop.schedule(this::resendOverdue, OVERDUE_NANOS);
+            Loop.Timer _ = loop.schedule(this::resendOverdue, OVERDUE_NANOS);
         }
     }
 

@@ -165,7 +165,7 @@ public final class AsyncReleases {
 
     private void reportIfFailed(ReleaseCall call) {
         try {
-            Hold unused = call.promise().get();
+            Hold _ = call.promise().get();
         } catch (RuntimeException failure) {
             LOG.warn(
                     "a release that was not awaited failed: {}",

@@ -243,7 +243,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             call.lost(reason);
             return;
         }
-        Hold unused = holds.remove(call.hold().number());
+        Hold _ = holds.remove(call.hold().number());
         call.hold().cancelTimer();
         acquires.holdEnded(call.hold());
         call.join(this);

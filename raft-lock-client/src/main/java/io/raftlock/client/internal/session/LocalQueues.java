@@ -258,7 +258,7 @@ final class LocalQueues {
     void abandon() {
         for (Queue queue : queues.values()) {
             if (queue.proxy != null) {
-                boolean unused = queue.proxy.abandon();
+                boolean _ = queue.proxy.abandon();
             }
         }
         queues.clear();

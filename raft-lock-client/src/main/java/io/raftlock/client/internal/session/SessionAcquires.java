@@ -255,7 +255,7 @@ final class SessionAcquires {
             }
         } else {
             // The caller gave up first; its cancel frees the lock.
-            Hold unused = holds.remove(call.number());
+            Hold _ = holds.remove(call.number());
             giveUp(call);
         }
     }
@@ -339,8 +339,7 @@ final class SessionAcquires {
     private void resubmit(AcquireCall call) {
         if (prepareResubmission(call)) {
             delayedCalls.add(call);
-            Loop.Timer unused =
-                    loop.schedule(() -> sendDelayed(call), sender.retryPauseNanos(call));
+            Loop.Timer _ = loop.schedule(() -> sendDelayed(call), sender.retryPauseNanos(call));
         }
     }
 

@@ -122,7 +122,7 @@ final class SessionCloser {
             finishIfAllClosed();
             return;
         }
-        Loop.Timer unused =
+        Loop.Timer _ =
                 loop.schedule(
                         () -> {
                             if (sessionsToClose.containsKey(session) && link.isUp()) {

@@ -42,6 +42,7 @@ public final class SessionEvents {
     }
 
     /** Removes a listener. Any thread. */
+    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     public void remove(SessionListener listener) {
         subscriptions.removeIf(subscription -> subscription.listener == listener);
     }

@@ -191,7 +191,7 @@ final class SessionHolds {
     }
 
     private void releaseAfterStopTime(Hold hold) {
-        Loop.Timer unused =
+        Loop.Timer _ =
                 loop.schedule(
                         () -> session.release(ReleaseCall.unawaited(hold)),
                         TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));

@@ -464,7 +464,7 @@ public final class SessionKeeper
 
         leftovers.unsent().forEach(owner::resubmit);
         if (session == null && owner.needsSession()) {
-            ClientSession unused = newSession();
+            ClientSession _ = newSession();
         } else if (session == null && link.isUp()) {
             owner.served();
             connectionWatch.probeForLeader(describeCalls::start);

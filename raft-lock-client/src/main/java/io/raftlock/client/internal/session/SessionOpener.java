@@ -125,7 +125,7 @@ final class SessionOpener {
             // does not know it yet.
             link.doubt();
         }
-        Loop.Timer unused =
+        Loop.Timer _ =
                 loop.schedule(
                         () -> {
                             if (session.endReason() == null

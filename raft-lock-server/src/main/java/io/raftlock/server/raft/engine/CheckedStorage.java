@@ -74,7 +74,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
                         && watchFiles();
             }
 
-            /**
+            /*
              * Opens the latest snapshot. If this returns null, the engine continues without one,
              * which is correct only if the log has all its entries.
              */

@@ -110,7 +110,7 @@ public final class Engine {
                         RpcRequests.TimeoutNowResponse.getDefaultInstance())
                 .forEach(
                         response -> {
-                            Object unused = response.getDescriptorForType();
+                            Object _ = response.getDescriptorForType();
                         });
     }
 

@@ -57,7 +57,7 @@ public final class EngineElections implements ElectionControl {
         // has
         // stepped down while adding a second voter, and then nobody would ever start an election.
         if (hasEndlessTimeout()) {
-            boolean unused = withWriteLock(() -> hasEndlessTimeout() && expireIfFollower());
+            boolean _ = withWriteLock(() -> hasEndlessTimeout() && expireIfFollower());
         }
         return PrivateMember.LAST_LEADER_TIMESTAMP.getLong(node) - expiryCutoffMillis();
     }

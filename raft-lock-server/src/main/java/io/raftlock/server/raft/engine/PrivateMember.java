@@ -51,7 +51,7 @@ enum PrivateMember {
     /** Looks up all members, or throws {@link IllegalStateException}. */
     static void resolveAll() {
         try {
-            PrivateMember[] unused = values();
+            PrivateMember[] _ = values();
         } catch (LinkageError missing) {
             throw new IllegalStateException("this version of JRaft is not supported", missing);
         }

@@ -99,7 +99,7 @@ final class EntryPacing {
         long nextCommandsNanos =
                 Math.min(2 * inFlightNanos, expectedCommands * LINGER_NANOS_PER_CALLER);
         long targetLingerNanos = Math.max(inFlightNanos, nextCommandsNanos);
-        lingerNanos = Math.max(MIN_LINGER_NANOS, Math.min(MAX_LINGER_NANOS, targetLingerNanos));
+        lingerNanos = Math.clamp(targetLingerNanos, MIN_LINGER_NANOS, MAX_LINGER_NANOS);
     }
 
     /**

@@ -128,7 +128,7 @@ public final class MemberRegistry implements Introductions {
     /** Saves the cluster's {@link Origin#epoch} if it has increased. May block on disk I/O. */
     synchronized void raiseEpoch(long epoch) {
         if (enrollment.isMember() && epoch > enrollment.origin().epoch()) {
-            boolean unused =
+            boolean _ =
                     trySaveAndAdopt(
                             enrollment.withOrigin(enrollment.origin().withEpochAtLeast(epoch)));
         }
@@ -153,7 +153,7 @@ public final class MemberRegistry implements Introductions {
             Enrollment next =
                     enrollment.withState(
                             State.SUPERSEDED, enrollment.cluster(), enrollment.members());
-            boolean unused = trySaveAndAdopt(next);
+            boolean _ = trySaveAndAdopt(next);
             enrollment = next;
             onRemoved.run();
         }
@@ -406,7 +406,7 @@ public final class MemberRegistry implements Introductions {
                         .toList();
         Enrollment updated = enrollment.withState(State.MEMBER, clusterId, members);
         if (!updated.equals(enrollment)) {
-            boolean unused = trySaveAndAdopt(updated);
+            boolean _ = trySaveAndAdopt(updated);
         }
     }
 

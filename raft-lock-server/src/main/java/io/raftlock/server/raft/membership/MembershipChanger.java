@@ -254,14 +254,15 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private Response response(Verdict verdict) {
-        return switch (verdict.kind()) {
-            case DONE ->
-                    ((Verdict.Done) verdict).outcome() instanceof Outcome.Done
+        return switch (verdict) {
+            case Verdict.Done done ->
+                    done.outcome() instanceof Outcome.Done
                             ? new Response.ChangeAccepted(group.membership().version())
                             : refused("the membership has just changed: check it, and try again");
-            case NOT_LEADER -> new Response.NotLeader("");
-            case BUSY -> new Response.Refused(ErrorCode.BUSY, "the leader is busy: try again");
-            case UNKNOWN -> new Response.Unknown(((Verdict.Unknown) verdict).why());
+            case Verdict.NotLeader _ -> new Response.NotLeader("");
+            case Verdict.Busy _ ->
+                    new Response.Refused(ErrorCode.BUSY, "the leader is busy: try again");
+            case Verdict.Unknown unknown -> new Response.Unknown(unknown.why());
         };
     }
 
@@ -550,7 +551,7 @@ public final class MembershipChanger implements AutoCloseable {
      */
     private void notifyRemoved(MemberRecord removedMember) {
         if (!removedMember.id().equals(settings.nodeId())) {
-            Answer unused = newcomers.ask(removedMember.id(), removedMember.raftAddress());
+            Answer _ = newcomers.ask(removedMember.id(), removedMember.raftAddress());
         }
     }
 }

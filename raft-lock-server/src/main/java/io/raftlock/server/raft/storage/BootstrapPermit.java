@@ -24,8 +24,7 @@ public final class BootstrapPermit {
      */
     public static void give(Path root, String cluster, String nodeId) throws NodeStartException {
         // Reading the membership fails if the directory belongs to something else.
-        Optional<String> unused =
-                DataDirectory.membership(root, cluster, nodeId, Function.identity());
+        Optional<String> _ = DataDirectory.membership(root, cluster, nodeId, Function.identity());
         if (DataDirectory.hasVoted(root)) {
             throw new NodeStartException(
                     "node %s already has the data of a cluster in %s: start it as it is"

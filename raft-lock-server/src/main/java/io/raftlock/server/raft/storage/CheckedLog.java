@@ -232,7 +232,7 @@ public final class CheckedLog implements LogStorage {
         }
         boolean isWritten = tryWrite(() -> append(entries));
         if (isWritten) {
-            syncedIndex = entries.get(entries.size() - 1).getId().getIndex();
+            syncedIndex = entries.getLast().getId().getIndex();
             recentEntries.addAll(entries);
         }
         walPreallocator.replenish();

@@ -72,7 +72,7 @@ public final class OfflineDirectory implements AutoCloseable {
                 user.take(root.resolve(DataDirectory.LOCK));
                 delete(root.resolve(STAGING_DIRECTORY));
                 if (Files.exists(root.resolve(REPLACEMENT))) {
-                    Optional<Path> unused = offlineDirectory.finishReplacement();
+                    Optional<Path> _ = offlineDirectory.finishReplacement();
                     offlineDirectory.wasInterrupted = true;
                 }
                 requireOwnDirectory(root, cluster, nodeId);
@@ -90,7 +90,7 @@ public final class OfflineDirectory implements AutoCloseable {
     private static void requireOwnDirectory(Path root, String cluster, String nodeId)
             throws NodeStartException {
         try {
-            Optional<String> unused =
+            Optional<String> _ =
                     DataDirectory.membership(root, cluster, nodeId, Function.identity());
         } catch (DamagedFileException damage) {
             // Such a directory is what a recovery is for.

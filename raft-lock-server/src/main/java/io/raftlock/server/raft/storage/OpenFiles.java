@@ -158,13 +158,13 @@ public final class OpenFiles {
                 lostFile.get(),
                 root);
         // Remember the new file.
-        Optional<Path> unused = walFiles.findLost();
+        Optional<Path> _ = walFiles.findLost();
         return Optional.empty();
     }
 
     /** Maintains the files for the last time. Must be called before the log is closed. */
     synchronized void close() {
-        Optional<Path> unused = maintain();
+        Optional<Path> _ = maintain();
         isClosed = true;
     }
 }

@@ -54,7 +54,7 @@ final class PrivateDirectory {
      * the root user would lock the node's user out.
      */
     private static void allowTraversal(Path parent) {
-        boolean unused = parent.toFile().setExecutable(true, /* ownerOnly= */ false);
+        boolean _ = parent.toFile().setExecutable(true, /* ownerOnly= */ false);
     }
 
     private static void create(Path root) throws IOException {
@@ -112,7 +112,7 @@ final class PrivateDirectory {
      */
     static void restrictFile(Path file) {
         if (supportsUnixModes(file)) {
-            boolean unused = denyOthers(file);
+            boolean _ = denyOthers(file);
         }
     }
 

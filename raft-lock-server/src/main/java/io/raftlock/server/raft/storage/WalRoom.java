@@ -93,7 +93,7 @@ final class WalRoom implements AutoCloseable {
 
     private void openNewestFile() throws IOException {
         List<Path> files = WalCheck.filesOf(directory);
-        Path newestFile = files.isEmpty() ? null : files.get(files.size() - 1);
+        Path newestFile = files.isEmpty() ? null : files.getLast();
         if (newestFile != null && !newestFile.equals(file)) {
             close();
             appender = FileChannel.open(newestFile, StandardOpenOption.APPEND);

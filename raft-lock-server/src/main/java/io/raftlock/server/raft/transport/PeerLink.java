@@ -95,7 +95,7 @@ final class PeerLink {
     }
 
     void startConnecting() {
-        Promise<OutboundConnection> unused = currentOrNewAttempt();
+        Promise<OutboundConnection> _ = currentOrNewAttempt();
     }
 
     /** Starts connecting, and calls {@code onFailure} if that fails. */

@@ -134,16 +134,13 @@ public enum RaftMessage {
      * requests that can change a node's term, log or state name their sender.
      */
     static @Nullable String senderOf(Message request) {
-        if (request instanceof AppendEntriesRequest append) {
-            return append.getServerId();
-        } else if (request instanceof RequestVoteRequest vote) {
-            return vote.getServerId();
-        } else if (request instanceof InstallSnapshotRequest install) {
-            return install.getServerId();
-        } else if (request instanceof TimeoutNowRequest timeout) {
-            return timeout.getServerId();
-        }
-        return null;
+        return switch (request) {
+            case AppendEntriesRequest append -> append.getServerId();
+            case RequestVoteRequest vote -> vote.getServerId();
+            case InstallSnapshotRequest install -> install.getServerId();
+            case TimeoutNowRequest timeout -> timeout.getServerId();
+            default -> null;
+        };
     }
 
     /** Parses a message body. The bytes are copied, since log entries outlive the pooled buffer. */

@@ -75,7 +75,7 @@ public final class RelayNetwork implements AutoCloseable {
     /** Starts to accept links on the server, and to open them to the other members. */
     public void start(NettyRpcServer server) {
         server.acceptRelays(this);
-        Future<?> unused =
+        Future<?> _ =
                 loop.scheduleWithFixedDelay(
                         this::connectMembers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }

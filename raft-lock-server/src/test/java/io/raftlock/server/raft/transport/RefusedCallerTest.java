@@ -89,7 +89,7 @@ class RefusedCallerTest {
     @Test
     void aStrangerStaysRefused() throws Exception {
         try (Socket stranger = NettyRpcServerTest.connect(server)) {
-            Message unused = call(stranger, IntroductionText.encodeRequest("stranger"));
+            Message _ = call(stranger, IntroductionText.encodeRequest("stranger"));
 
             for (int i = 0; i < 2; i++) {
                 assertThat(call(stranger, PING))

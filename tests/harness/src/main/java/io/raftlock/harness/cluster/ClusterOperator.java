@@ -124,15 +124,13 @@ public final class ClusterOperator {
             return false;
         }
         List<MemberAddresses> all = members.stream().map(Response.Member::addresses).toList();
-        if (change instanceof MembershipChange.Add add) {
-            return all.contains(add.member());
-        } else if (change instanceof MembershipChange.Remove remove) {
-            return !hasId(remove.id(), all);
-        } else if (change instanceof MembershipChange.Replace replace) {
-            boolean isInPlace = replace.id().equals(replace.by().id());
-            return all.contains(replace.by()) && (isInPlace || !hasId(replace.id(), all));
-        }
-        return all.contains(((MembershipChange.Update) change).member());
+        return switch (change) {
+            case MembershipChange.Add add -> all.contains(add.member());
+            case MembershipChange.Remove remove -> !hasId(remove.id(), all);
+            case MembershipChange.Replace(String id, MemberAddresses by) ->
+                    all.contains(by) && (id.equals(by.id()) || !hasId(id, all));
+            case MembershipChange.Update update -> all.contains(update.member());
+        };
     }
 
     private static boolean hasId(String id, List<MemberAddresses> members) {

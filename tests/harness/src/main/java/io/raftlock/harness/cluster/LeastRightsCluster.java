@@ -120,7 +120,7 @@ public final class LeastRightsCluster implements AutoCloseable {
 
     private void requireDenial(String lock) {
         try {
-            boolean unused = isHeld(lock);
+            boolean _ = isHeld(lock);
         } catch (LockRefusedException refused) {
             if (refused.code() == RefusalCode.DENIED) {
                 return;

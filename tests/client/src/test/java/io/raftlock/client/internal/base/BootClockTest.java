@@ -89,7 +89,7 @@ class BootClockTest {
                 suspend(SECOND);
             }
             run(7_654_321);
-            long unused = clock.nanoTime();
+            long _ = clock.nanoTime();
         }
         assertThat(uptimeReads).isOne();
     }
@@ -143,7 +143,7 @@ class BootClockTest {
         try {
             assertThat(BootClock.readProcUptime() - beforeNanos).isBetween(30 * MILLI, 45 * SECOND);
         } finally {
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
     }
 }
