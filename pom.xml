@@ -135,6 +135,8 @@
     <test.limit>20 m</test.limit>
     <!-- The JVM option for huge pages, which the scripts set if the kernel offers them. -->
     <test.pages/>
+    <!-- Tests block in CompletableFuture's default pool, which has a single thread on two cores. -->
+    <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.pool>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
   </properties>
@@ -577,7 +579,7 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
-          <argLine>@{argLine} ${test.jit} ${test.pages} -Xmx1g -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool} -Xmx1g -XX:+UseSerialGC</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
@@ -594,7 +596,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <argLine>@{argLine} ${test.jit} ${test.pages}</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool}</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>

@@ -238,7 +238,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jit} -Dconsumer.offline=${settings.offline}</argLine>
+          <argLine>${test.jit} ${test.pool} -Dconsumer.offline=${settings.offline}</argLine>
           <systemPropertyVariables>
             <consumer.maven>${project.build.directory}/apache-maven-${maven3.version}</consumer.maven>
             <consumer.repository>${settings.localRepository}</consumer.repository>

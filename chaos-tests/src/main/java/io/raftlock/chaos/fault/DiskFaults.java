@@ -177,7 +177,7 @@ final class DiskFaults {
         Frozen(LoopDisk disk) {
             this.disk = disk;
             disk.freeze();
-            written = CompletableFuture.supplyAsync(this::timeOfWriting);
+            written = CompletableFuture.supplyAsync(this::timeOfWriting, Thread.ofPlatform().daemon()::start);
         }
 
         private long timeOfWriting() {

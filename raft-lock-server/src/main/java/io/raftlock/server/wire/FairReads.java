@@ -1,7 +1,8 @@
 package io.raftlock.server.wire;
 
+import io.netty.channel.Channel;
+
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.netty.channel.EventLoop;
 import io.netty.util.UncheckedBooleanSupplier;
 
 import java.util.function.LongSupplier;
@@ -21,12 +22,12 @@ final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
 
     private static final ThreadLocal<Long> ROUND_START = new ThreadLocal<>();
 
-    private final EventLoop loop;
+    private final Channel channel;
     private final LongSupplier clock;
 
-    FairReads(EventLoop loop, LongSupplier clock) {
+    FairReads(Channel channel, LongSupplier clock) {
         super(READS_PER_TURN);
-        this.loop = loop;
+        this.channel = channel;
         this.clock = clock;
     }
 
@@ -35,7 +36,7 @@ final class FairReads extends DefaultMaxMessagesRecvByteBufAllocator {
         if (ROUND_START.get() == null) {
             ROUND_START.set(now);
             // The loop runs its tasks between rounds.
-            loop.execute(() -> ROUND_START.set(null));
+            channel.eventLoop().execute(() -> ROUND_START.set(null));
         }
         return now - ROUND_START.get() > LONG_ROUND_NANOS;
     }

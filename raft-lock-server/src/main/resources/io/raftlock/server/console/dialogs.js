@@ -75,7 +75,8 @@ function confirm({ question, consequence, verb, hasGrace, needsGrace = false }, 
             showOutcome(await change(byId('reason').value));
         } catch (failure) {
             if (!failure.isOutcomeUnknown) throw failure;
-            throw new Error(`${sentence(failure.message)} It may have taken effect, and is safe to repeat.`);
+            throw new Error(`${sentence(failure.message)} It may have taken effect, and is safe to repeat.`,
+                { cause: failure });
         }
     });
 }

@@ -20,7 +20,7 @@ class FairReadsTest {
     /** Returns how much one turn reads from a connection that always has more. */
     private int bytesOfTurn() {
         RecvByteBufAllocator.ExtendedHandle turn =
-                new FairReads(channel.eventLoop(), () -> nowNanos).newHandle();
+                new FairReads(channel, () -> nowNanos).newHandle();
         turn.reset(channel.config());
         int total = 0;
         do {

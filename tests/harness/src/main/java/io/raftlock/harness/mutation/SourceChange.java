@@ -64,7 +64,7 @@ public record SourceChange(String file, List<String> replacements) {
                                     messages,
                                     files,
                                     null,
-                                    List.of("-proc:none", "-nowarn", "--release", "17"),
+                                    List.of("-proc:none", "-nowarn"),
                                     null,
                                     List.of(source))
                             .call();
