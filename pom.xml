@@ -106,7 +106,8 @@
     <repository.url/>
     <!-- The version of raft-lock. -->
     <revision>0.6.0</revision>
-    <rocksdb.version>11.14.0</rocksdb.version>
+    <!-- 0.5.0 cannot read the table files of RocksDB 11, so a cluster could not roll back. -->
+    <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.55.0</selenium.version>
     <shedlock.version>7.12.0</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
@@ -307,6 +308,9 @@
           <version>3.5.1</version>
           <configuration>
             <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>

@@ -87,7 +87,6 @@
           <archive>
             <manifest>
               <addClasspath>true</addClasspath>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               <classpathPrefix>lib/</classpathPrefix>
               <mainClass>io.raftlock.cli.Main</mainClass>
             </manifest>

@@ -17,7 +17,9 @@ import java.security.ProtectionDomain;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
 
 /**
@@ -73,9 +75,25 @@ final class NodeClassLoader extends ClassLoader {
             JarFile jar = connection instanceof JarURLConnection in ? in.getJarFile() : null;
             String text = node.toExternalForm();
             URL root = new URL(node, text.substring(0, text.length() - NODE.length()) + DIRECTORY);
-            return new NodeClassLoader(root, jar, program);
+            NodeClassLoader loader = new NodeClassLoader(root, jar, program);
+            loader.defineVersion();
+            return loader;
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read " + node, failure);
+        }
+    }
+
+    /** The node takes its version from the package of its metrics. */
+    private void defineVersion() throws IOException {
+        try (InputStream in = open(JarFile.MANIFEST_NAME)) {
+            if (in != null) {
+                String version =
+                        new Manifest(in)
+                                .getMainAttributes()
+                                .getValue(Attributes.Name.IMPLEMENTATION_VERSION);
+                definePackage(
+                        "io.raftlock.server.metrics", null, null, null, null, version, null, null);
+            }
         }
     }
 

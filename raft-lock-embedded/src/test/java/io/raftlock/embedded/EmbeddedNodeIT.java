@@ -52,15 +52,27 @@ class EmbeddedNodeIT {
     }
 
     @Test
-    void aNodeServesTheHttpApi() throws IOException {
-        String address = "127.0.0.1:" + new LoopbackPorts().next();
+    void aNodeServesTheHttpApiAndKnowsItsVersion() throws IOException {
+        LoopbackPorts ports = new LoopbackPorts();
+        String address = "127.0.0.1:" + ports.next();
+        String admin = "127.0.0.1:" + ports.next();
         try (EmbeddedNode node =
-                EmbeddedNode.builder().temporary().option("api-address", address).start()) {
+                EmbeddedNode.builder()
+                        .temporary()
+                        .option("api-address", address)
+                        .option("admin-address", admin)
+                        .start()) {
             Await.until("it serves", ThreeNodes.LONG, node::isServing);
 
             try (InputStream body =
                     URI.create("http://" + address + "/v1/locks").toURL().openStream()) {
                 assertThat(body).asString(StandardCharsets.UTF_8).contains("\"locks\"");
+            }
+            try (InputStream body =
+                    URI.create("http://" + admin + "/metrics").toURL().openStream()) {
+                assertThat(body)
+                        .asString(StandardCharsets.UTF_8)
+                        .containsPattern("version=\"\\d+\\.");
             }
         }
     }

@@ -177,7 +177,9 @@ final class DiskFaults {
         Frozen(LoopDisk disk) {
             this.disk = disk;
             disk.freeze();
-            written = CompletableFuture.supplyAsync(this::timeOfWriting, Thread.ofPlatform().daemon()::start);
+            written =
+                    CompletableFuture.supplyAsync(
+                            this::timeOfWriting, Thread.ofPlatform().daemon()::start);
         }
 
         private long timeOfWriting() {

@@ -38,8 +38,7 @@ public final class BufferMeter extends ChannelDuplexHandler {
     public static void install(
             BufferBudget budget, Channel channel, ConnectionLog log, int maxRequestBytes) {
         BufferMeter meter = new BufferMeter(budget, channel, log, maxRequestBytes);
-        channel.config()
-                .setRecvByteBufAllocator(new FairReads(channel, System::nanoTime));
+        channel.config().setRecvByteBufAllocator(new FairReads(channel, System::nanoTime));
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addAfter(pipeline.firstContext().name(), null, meter);
         pipeline.addBefore(pipeline.lastContext().name(), null, meter.new RequestEnds());

@@ -1,7 +1,6 @@
 package io.raftlock.server.wire;
 
 import io.netty.channel.Channel;
-
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
