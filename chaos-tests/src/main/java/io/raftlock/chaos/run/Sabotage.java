@@ -129,10 +129,10 @@ public final class Sabotage {
                                     new SourceChange(
                                             "net/RequestRouter",
                                             List.of(
-                                                    "case ATTACH -> onLeader(",
-                                                    "case ATTACH -> anywhere(",
-                                                    "case KEEP_ALIVE -> onLeader(",
-                                                    "case KEEP_ALIVE -> anywhere(",
+                                                    "case Request.Attach attach -> onLeader(",
+                                                    "case Request.Attach attach -> anywhere(",
+                                                    "case Request.KeepAlive keepAlive -> onLeader(",
+                                                    "case Request.KeepAlive keepAlive -> anywhere(",
                                                     "private void onLeader(",
                                                     "void anywhere(Object from, long callId, Runnable handler) { handler.run(); } private void onLeader(")),
                                     new SourceChange(
