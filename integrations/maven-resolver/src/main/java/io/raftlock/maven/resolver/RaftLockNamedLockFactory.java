@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,6 +38,9 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
     public static final String ENDPOINTS_PROPERTY = "raft-lock.endpoints";
 
     private static final String PREFIX = "maven/";
+
+    /** On a busy build machine, the first TLS connection alone can outlast the client's default. */
+    private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(30);
 
     private final ThreadLocal<Holds> holds = ThreadLocal.withInitial(Holds::new);
     private volatile @Nullable RaftLockClient client;
@@ -92,6 +96,7 @@ public final class RaftLockNamedLockFactory implements NamedLockFactory {
                 .builder()
                 .endpoints(endpoints())
                 .clientName("maven")
+                .requestTimeout(CLUSTER_TIMEOUT)
                 .whenUnavailable(UnavailablePolicy.REFUSE)
                 .build();
     }

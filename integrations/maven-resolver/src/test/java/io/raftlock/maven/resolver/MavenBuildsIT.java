@@ -164,7 +164,7 @@ class MavenBuildsIT {
                                 "-Draft-lock.credentials.secret-file=" + cluster.secretFile(),
                                 "install"),
                         project.resolve("build.log"));
-        // On a busy machine, the first TLS connection competes with the JIT compiler for its 5 s.
+        // A build this short ends before the optimizing compiler pays off.
         build.environment().put("MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         return build;
     }

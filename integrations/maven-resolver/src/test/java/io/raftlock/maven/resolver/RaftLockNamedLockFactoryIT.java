@@ -7,6 +7,7 @@ import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.ClusterOperator;
+import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.LockName;
@@ -257,6 +258,21 @@ class RaftLockNamedLockFactoryIT {
                             .askLeader(
                                     new Request.ForceRelease(
                                             SECRET, new LockName(name), token, 0, ""));
+        }
+    }
+
+    /** On a busy machine, a new JVM takes that long for its first TLS connection. */
+    @Test
+    void aBuildOutlastsAFirstConnectionOfSevenSeconds() throws Exception {
+        NodeProcess node = cluster.nodes().get(0);
+        node.pause();
+        CompletableFuture<Void> resumed =
+                CompletableFuture.runAsync(
+                        node::resume, CompletableFuture.delayedExecutor(7, TimeUnit.SECONDS));
+        try {
+            assertThat(lock(build, "slow").lockShared(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            resumed.join();
         }
     }
 
