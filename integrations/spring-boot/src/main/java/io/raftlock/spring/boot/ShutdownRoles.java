@@ -48,9 +48,7 @@ record ShutdownRoles(
         List<String> needed = new ArrayList<>(clients);
         needed.addAll(graph.namesOf(RaftLockClientBuilderCustomizer.class::isAssignableFrom));
         // Only the closing client waits for the locks that a program takes without @Locked.
-        if (!injected.isEmpty() || lockedBeans.isEmpty()) {
-            needed.addAll(graph.namesOf(ShutdownRoles::isResource));
-        }
+        needed.addAll(graph.namesOf(ShutdownRoles::isResource));
         Set<String> outliving = graph.withDependencies(needed);
 
         Set<String> users = new HashSet<>(graph.withDependents(injected));

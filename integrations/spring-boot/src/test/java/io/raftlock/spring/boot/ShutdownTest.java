@@ -242,9 +242,14 @@ class ShutdownTest {
         }
     }
 
-    @Test
-    void aHolderOnAPlainThreadStillHasItsLockAndItsResources() {
-        ConfigurableApplicationContext program = start(ProgramWithResources.class);
+    @Configuration
+    @Import({ProgramWithResources.class, Orders.class})
+    static class ProgramWithResourcesAndOrders {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {ProgramWithResources.class, ProgramWithResourcesAndOrders.class})
+    void aHolderOnAPlainThreadStillHasItsLockAndItsResources(Class<?> type) {
+        ConfigurableApplicationContext program = start(type);
         RaftLockClient client = program.getBean(RaftLockClient.class);
         Connection connection = program.getBean(Connection.class);
         JdbcTemplate jdbc = program.getBean(JdbcTemplate.class);
