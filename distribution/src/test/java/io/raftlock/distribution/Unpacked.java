@@ -18,7 +18,9 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The archive in a folder, and a shell there. */
 record Unpacked(Path folder) {
-    static final Duration BOUND = Duration.ofMinutes(5);
+    /** Ends a script that hangs. On two busy cores, the longest ones take over four minutes. */
+    static final Duration BOUND = Duration.ofMinutes(10);
+
     static final String JAVA_HOME = System.getProperty("java.home");
 
     /** Copying this is much faster than decompressing the jars again. */
