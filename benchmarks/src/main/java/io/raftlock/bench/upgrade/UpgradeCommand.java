@@ -195,6 +195,8 @@ public final class UpgradeCommand implements Callable<Integer> {
             MixedCluster.IDS.forEach(id -> cluster.restart(id, current));
             lead(3, "n2", current);
             cluster.command(current, "backup", backupFile(folder, "held"));
+            // At a start, RocksDB turns its log into table files, which the old build must read.
+            MixedCluster.IDS.forEach(id -> cluster.restart(id, current));
             System.out.println("rolling back");
             MixedCluster.IDS.forEach(id -> cluster.restart(id, old));
             lead(0, "n3", old);
