@@ -54,7 +54,11 @@ final class OutcomeCodec {
             case Outcome.Refused refused -> writeRefused(out, refused);
             case Outcome.Counted counted -> out.writeInt(counted.remaining());
             case Outcome.Transacted _ -> DiskCodec.DISK.write(out, outcome);
-            default -> {}
+            case Outcome.SessionClosed _,
+                    Outcome.Cancelled _,
+                    Outcome.Released _,
+                    Outcome.Done _,
+                    Outcome.Overtaken _ -> {}
         }
     }
 

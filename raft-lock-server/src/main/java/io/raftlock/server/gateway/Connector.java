@@ -93,7 +93,9 @@ public final class Connector implements GatewayPlatform {
                 connect(
                         caller,
                         frame -> {
-                            if (frame.callId() == 2) {
+                            // A refused greeting is the answer too.
+                            if (!frame.isPush()
+                                    && !(frame.response() instanceof Response.Welcome)) {
                                 answer.complete(frame.response());
                             }
                         },

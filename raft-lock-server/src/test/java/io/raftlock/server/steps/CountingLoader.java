@@ -12,10 +12,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Loads the project's classes once more, so that they count their {@link Steps}. It uses Byte
- * Buddy's copy of ASM, since the engine brings a version that cannot read Java 17.
- */
+/** Loads the project's classes once more, so that they count their {@link Steps}. */
 public final class CountingLoader extends ReloadingLoader {
 
     public CountingLoader(Map<String, byte[]> changed) {

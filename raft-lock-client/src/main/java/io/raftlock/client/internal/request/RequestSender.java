@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
@@ -52,13 +52,13 @@ public final class RequestSender {
     private final @Nullable NumberedRequest[] inFlight = new NumberedRequest[SLOTS];
 
     /** Acquires that have not been sent. */
-    private final Set<AcquireCall> unsentAcquires = new LinkedHashSet<>();
+    private final SequencedSet<AcquireCall> unsentAcquires = new LinkedHashSet<>();
 
     /** All other requests that have not been sent, such as releases and cancels. */
     private final ArrayDeque<NumberedRequest> unsentUrgent = new ArrayDeque<>();
 
     /** Numbered requests that wait for room in the window, in order. */
-    private final Set<NumberedRequest> heldBack = new LinkedHashSet<>();
+    private final SequencedSet<NumberedRequest> heldBack = new LinkedHashSet<>();
 
     private RequestWindow window;
 
@@ -304,17 +304,11 @@ public final class RequestSender {
 
     private void sendWaiting() {
         while (!heldBack.isEmpty() && session != null && window.hasRoom()) {
-            transmit(removeFirst(heldBack), session);
+            transmit(heldBack.removeFirst(), session);
         }
         while (!unsentAcquires.isEmpty() && hasRoomForAcquire()) {
-            sendFirst(removeFirst(unsentAcquires));
+            sendFirst(unsentAcquires.removeFirst());
         }
-    }
-
-    private static <T> T removeFirst(Set<T> requests) {
-        T first = requests.iterator().next();
-        requests.remove(first);
-        return first;
     }
 
     private boolean hasRoomForAcquire() {
