@@ -97,11 +97,6 @@ public sealed interface Request {
         }
 
         @Override
-        public Operation operation() {
-            return Operation.ACQUIRE;
-        }
-
-        @Override
         public Kind kind() {
             return lock.isPlain() ? Kind.ACQUIRE : Kind.ACQUIRE_WITH_OPTIONS;
         }
@@ -112,12 +107,7 @@ public sealed interface Request {
      * or has yet to arrive.
      */
     record CancelAcquire(SessionId session, long number, long answeredUpTo, long acquireNumber)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.CANCEL_ACQUIRE;
-        }
-    }
+            implements Numbered {}
 
     /** Releases the hold with the given lock name and token. */
     record Release(
@@ -127,12 +117,7 @@ public sealed interface Request {
             LockName name,
             long owner,
             long token)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.RELEASE;
-        }
-    }
+            implements Numbered {}
 
     /**
      * Sets a new time limit for a hold.
@@ -147,12 +132,7 @@ public sealed interface Request {
             long owner,
             long token,
             long holdMillis)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.EXTEND_HOLD;
-        }
-    }
+            implements Numbered {}
 
     /**
      * Detaches the hold of a mutex from its session. The lock stays reserved until a {@link TakeUp}
@@ -170,12 +150,7 @@ public sealed interface Request {
             long token,
             long reservedMillis,
             long secret)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.DETACH_HOLD;
-        }
-    }
+            implements Numbered {}
 
     /**
      * Takes up a reservation: acquires a lock that was detached with {@link DetachHold}.
@@ -206,11 +181,6 @@ public sealed interface Request {
         public Acquire acquire() {
             return new Acquire(session, number, answeredUpTo, /* queue= */ false, lock);
         }
-
-        @Override
-        public Operation operation() {
-            return Operation.TAKE_UP;
-        }
     }
 
     /**
@@ -236,11 +206,6 @@ public sealed interface Request {
         @Override
         public Kind kind() {
             return lifetimeMillis == 0 ? Kind.RESIZE_SEMAPHORE : Kind.RESIZE_WITH_LIFETIME;
-        }
-
-        @Override
-        public Operation operation() {
-            return Operation.RESIZE;
         }
     }
 
@@ -274,11 +239,6 @@ public sealed interface Request {
         @Override
         public Kind kind() {
             return lifetimeMillis == 0 ? Kind.COUNT_DOWN : Kind.COUNT_DOWN_WITH_LIFETIME;
-        }
-
-        @Override
-        public Operation operation() {
-            return Operation.COUNT_DOWN;
         }
     }
 
@@ -340,12 +300,7 @@ public sealed interface Request {
             LockName name,
             long owner,
             long token)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.RENEW_TOKENS;
-        }
-    }
+            implements Numbered {}
 
     /**
      * Answers a {@link Response.Recall}: the cached lock is in use, and will be released when that
@@ -459,12 +414,7 @@ public sealed interface Request {
      */
     record Delete(
             SessionId session, long number, long answeredUpTo, LockName name, LockMode.Kind of)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.DELETE;
-        }
-    }
+            implements Numbered {}
 
     /**
      * Asks for a page of the latches, resized semaphores and reservations, in name order.
@@ -559,12 +509,7 @@ public sealed interface Request {
 
     /** Runs a transaction that tests and changes Redis keys. Sent by a node's Redis port. */
     record Transact(SessionId session, long number, long answeredUpTo, KeyTransaction transaction)
-            implements Numbered {
-        @Override
-        public Operation operation() {
-            return Operation.TRANSACT;
-        }
-    }
+            implements Numbered {}
 
     /**
      * A {@link Transact} whose sender guarantees that no earlier attempt has taken effect. If the
@@ -629,23 +574,6 @@ public sealed interface Request {
 
         /** Returns the request number up to which the client acknowledges all responses. */
         long answeredUpTo();
-
-        Operation operation();
-    }
-
-    /** What a {@link Numbered} request does. Several kinds of request can share an operation. */
-    enum Operation {
-        ACQUIRE,
-        CANCEL_ACQUIRE,
-        RELEASE,
-        EXTEND_HOLD,
-        DETACH_HOLD,
-        TAKE_UP,
-        RENEW_TOKENS,
-        RESIZE,
-        COUNT_DOWN,
-        DELETE,
-        TRANSACT
     }
 
     default Kind kind() {

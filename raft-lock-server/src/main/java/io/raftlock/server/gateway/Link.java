@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ public abstract class Link {
     private final Set<LeaderCall> calls = new LinkedHashSet<>();
 
     /** The calls that are due, and wait for room in the window. */
-    private final Set<LeaderCall> heldBack = new LinkedHashSet<>();
+    private final SequencedSet<LeaderCall> heldBack = new LinkedHashSet<>();
 
     private @Nullable Way way;
     private Response.@Nullable Refused lastRefusal;
@@ -190,8 +191,7 @@ public abstract class Link {
 
     private void sendHeldBack() {
         while (way != null && !heldBack.isEmpty() && way.window.hasRoom()) {
-            LeaderCall call = heldBack.iterator().next();
-            heldBack.remove(call);
+            LeaderCall call = heldBack.removeFirst();
             if (call.maySend()) {
                 send(call, way);
             }

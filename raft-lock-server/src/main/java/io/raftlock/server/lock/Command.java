@@ -215,24 +215,24 @@ public sealed interface Command {
 
         @Override
         public Kind kind() {
-            return switch (request.operation()) {
-                case ACQUIRE -> kindOfAcquire(((Request.Acquire) request).lock());
-                case CANCEL_ACQUIRE -> Kind.CANCEL_ACQUIRE;
-                case RELEASE -> Kind.RELEASE;
-                case EXTEND_HOLD -> Kind.EXTEND_HOLD;
-                case DETACH_HOLD -> Kind.DETACH_HOLD;
-                case TAKE_UP -> Kind.TAKE_UP;
-                case RENEW_TOKENS -> Kind.RENEW_TOKENS;
-                case RESIZE ->
-                        ((Request.ResizeSemaphore) request).lifetimeMillis() == 0
+            return switch (request) {
+                case Request.Acquire acquire -> kindOfAcquire(acquire.lock());
+                case Request.Release _ -> Kind.RELEASE;
+                case Request.Transact _ -> Kind.TRANSACT;
+                case Request.CancelAcquire _ -> Kind.CANCEL_ACQUIRE;
+                case Request.ExtendHold _ -> Kind.EXTEND_HOLD;
+                case Request.DetachHold _ -> Kind.DETACH_HOLD;
+                case Request.TakeUp _ -> Kind.TAKE_UP;
+                case Request.RenewTokens _ -> Kind.RENEW_TOKENS;
+                case Request.ResizeSemaphore resize ->
+                        resize.lifetimeMillis() == 0
                                 ? Kind.RESIZE_SEMAPHORE
                                 : Kind.RESIZE_WITH_LIFETIME;
-                case COUNT_DOWN ->
-                        ((Request.CountDown) request).lifetimeMillis() == 0
+                case Request.CountDown countDown ->
+                        countDown.lifetimeMillis() == 0
                                 ? Kind.COUNT_DOWN
                                 : Kind.COUNT_DOWN_WITH_LIFETIME;
-                case DELETE -> Kind.DELETE;
-                case TRANSACT -> Kind.TRANSACT;
+                case Request.Delete _ -> Kind.DELETE;
             };
         }
 
@@ -265,17 +265,17 @@ public sealed interface Command {
          * right to acquire each of them.
          */
         public List<LockName> used() {
-            return switch (request.operation()) {
-                case ACQUIRE -> ((Request.Acquire) request).lock().names();
-                case TAKE_UP -> ((Request.TakeUp) request).lock().names();
-                case CANCEL_ACQUIRE, RELEASE -> List.of();
-                case EXTEND_HOLD -> List.of(((Request.ExtendHold) request).name());
-                case DETACH_HOLD -> List.of(((Request.DetachHold) request).name());
-                case RENEW_TOKENS -> List.of(((Request.RenewTokens) request).name());
-                case RESIZE -> List.of(((Request.ResizeSemaphore) request).name());
-                case COUNT_DOWN -> List.of(((Request.CountDown) request).name());
-                case DELETE -> List.of(((Request.Delete) request).name());
-                case TRANSACT -> ((Request.Transact) request).transaction().keys();
+            return switch (request) {
+                case Request.Acquire acquire -> acquire.lock().names();
+                case Request.Release _, Request.CancelAcquire _ -> List.of();
+                case Request.Transact transact -> transact.transaction().keys();
+                case Request.TakeUp takeUp -> takeUp.lock().names();
+                case Request.ExtendHold extend -> List.of(extend.name());
+                case Request.DetachHold detach -> List.of(detach.name());
+                case Request.RenewTokens renew -> List.of(renew.name());
+                case Request.ResizeSemaphore resize -> List.of(resize.name());
+                case Request.CountDown countDown -> List.of(countDown.name());
+                case Request.Delete delete -> List.of(delete.name());
             };
         }
     }

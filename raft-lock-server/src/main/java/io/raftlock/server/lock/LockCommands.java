@@ -73,37 +73,35 @@ final class LockCommands {
 
     /** Applies a request that is not a duplicate. */
     Outcome perform(LogPosition position, Session session, Command.Numbered command) {
-        Request.Numbered request = command.request();
-        return switch (request.operation()) {
-            case ACQUIRE -> acquire(position, session, (Request.Acquire) request);
-            case CANCEL_ACQUIRE ->
-                    cancelAcquire(position, session, (Request.CancelAcquire) request);
-            case RELEASE -> release(position, session, (Request.Release) request);
-            case EXTEND_HOLD -> extendHold(session, (Request.ExtendHold) request);
-            case DETACH_HOLD -> reservations.detach(session, (Request.DetachHold) request);
+        return switch (command.request()) {
+            case Request.Acquire request -> acquire(position, session, request);
+            case Request.CancelAcquire request -> cancelAcquire(position, session, request);
+            case Request.Release request -> release(position, session, request);
+            case Request.ExtendHold request -> extendHold(session, request);
+            case Request.DetachHold request -> reservations.detach(session, request);
             // Turns a reservation back into a session's hold.
-            case TAKE_UP -> reservations.takeUp(position, session, (Request.TakeUp) request);
-            case RENEW_TOKENS -> renewTokens(session, (Request.RenewTokens) request);
-            case RESIZE -> {
+            case Request.TakeUp request -> reservations.takeUp(position, session, request);
+            case Request.RenewTokens request -> renewTokens(session, request);
+            case Request.ResizeSemaphore request -> {
                 endExpired(position, command.used());
-                yield storedCommands.resize(position, session, (Request.ResizeSemaphore) request);
+                yield storedCommands.resize(position, session, request);
             }
-            case COUNT_DOWN -> {
+            case Request.CountDown request -> {
                 endExpired(position, command.used());
-                yield storedCommands.countDown(position, session, (Request.CountDown) request);
+                yield storedCommands.countDown(position, session, request);
             }
-            case DELETE -> {
+            case Request.Delete request -> {
                 endExpired(position, command.used());
-                yield storedCommands.delete(position, (Request.Delete) request);
+                yield storedCommands.delete(position, request);
             }
-            case TRANSACT -> {
-                KeyTransaction transaction = ((Request.Transact) request).transaction();
+            case Request.Transact request -> {
+                KeyTransaction transaction = request.transaction();
                 endExpired(position, transaction.keys());
                 List<LockName> keysToCreate = transaction.taken();
                 recalls.recall(keysToCreate, notices);
                 List<LockName> bypassedLocks = new ArrayList<>(0);
                 for (LockName name : keysToCreate) {
-                    if (setPassing.tryBypass(position, (Request.Transact) request, name)) {
+                    if (setPassing.tryBypass(position, request, name)) {
                         bypassedLocks.add(name);
                     }
                 }
