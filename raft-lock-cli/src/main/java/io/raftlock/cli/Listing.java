@@ -58,7 +58,7 @@ final class Listing {
         String cursor = "";
         long count = 0;
         do {
-            Page<T> page = source.fetchAfter(cursor, (int) Math.min(PAGE_SIZE, limit - count));
+            Page<T> page = fetch(source, cursor, (int) Math.min(PAGE_SIZE, limit - count));
             for (T item : page.items()) {
                 if (output.isJson()) {
                     out.print(
@@ -90,5 +90,18 @@ final class Listing {
             progress.showNow("stopped at --limit; there may be more " + noun);
         }
         return ExitCode.OK;
+    }
+
+    /** Once a page has come, the arguments were right: a failure means that the leader is gone. */
+    private static <T> Page<T> fetch(PageSource<T> source, String cursor, int pageSize)
+            throws InterruptedException {
+        try {
+            return source.fetchAfter(cursor, pageSize);
+        } catch (CommandException failure) {
+            throw cursor.isEmpty()
+                    ? failure
+                    : new CommandException(
+                            ExitCode.NO_LEADER, "the list is incomplete: " + failure.getMessage());
+        }
     }
 }
