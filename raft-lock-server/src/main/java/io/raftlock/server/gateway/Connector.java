@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  */
 public final class Connector implements GatewayPlatform {
     private static final long MEMBER_TIMEOUT_MILLIS = 3_000;
+    private static final long TURN_NANOS = 20_000_000;
 
     private final EventLoop loop;
     private final GatewayNode node;
@@ -88,15 +89,14 @@ public final class Connector implements GatewayPlatform {
     }
 
     private CompletableFuture<Response> askOwnNode(GatewayCaller caller, Request request) {
+        CompletableFuture<Response> greeting = new CompletableFuture<>();
         CompletableFuture<Response> answer = new CompletableFuture<>();
         Connection connection =
                 connect(
                         caller,
                         frame -> {
-                            // A refused greeting is the answer too.
-                            if (!frame.isPush()
-                                    && !(frame.response() instanceof Response.Welcome)) {
-                                answer.complete(frame.response());
+                            if (!frame.isPush()) {
+                                (greeting.isDone() ? answer : greeting).complete(frame.response());
                             }
                         },
                         () -> {});
@@ -106,7 +106,14 @@ public final class Connector implements GatewayPlatform {
                         ProtocolLimits.DEFAULT_GROUP,
                         1,
                         new Request.Hello(version, version, caller.login())));
-        connection.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 2, request));
+        greeting.thenAccept(
+                response -> {
+                    if (response instanceof Response.Welcome) {
+                        connection.send(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 2, request));
+                    } else {
+                        answer.complete(response);
+                    }
+                });
         answer.thenRun(connection::close);
         return answer;
     }
@@ -120,6 +127,7 @@ public final class Connector implements GatewayPlatform {
         private final Runnable onClosed;
         private final ClientConnection served;
         private boolean hasSent;
+        private boolean isYielding;
         private boolean isClosed;
 
         LocalConnection(GatewayCaller caller, Consumer<ResponseFrame> frames, Runnable onClosed) {
@@ -144,15 +152,28 @@ public final class Connector implements GatewayPlatform {
             nextTurn.request();
         }
 
-        /** Passes on the responses so far, and then all requests since the last turn at once. */
+        /**
+         * Passes on the responses so far, and then all requests since the last turn at once. Large
+         * responses take long to render, so after a full turn other callers are read first.
+         */
         private void turn() {
-            while (!isClosed && !unread.isEmpty()) {
+            long startNanos = nanoTime();
+            while (!isClosed && !isYielding && !unread.isEmpty()) {
                 frames.accept(unread.remove());
+                if (nanoTime() - startNanos > TURN_NANOS) {
+                    isYielding = true;
+                    schedule(this::resume, 0);
+                }
             }
             if (hasSent) {
                 hasSent = false;
                 served.allRead();
             }
+        }
+
+        private void resume() {
+            isYielding = false;
+            turn();
         }
 
         @Override
