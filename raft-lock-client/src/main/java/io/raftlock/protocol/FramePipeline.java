@@ -5,9 +5,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.MessageToByteEncoder;
-import io.netty.handler.codec.MessageToMessageDecoder;
 
-import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
 
 /** The Netty handlers that encode and decode frames, for both ends of a connection. */
 public final class FramePipeline {
@@ -17,12 +18,12 @@ public final class FramePipeline {
 
     /** For clients: writes {@link RequestFrame}, reads {@link ResponseFrame}. */
     public static void addClientHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(newFrameDecoder(), new RequestWriter(), new ResponseReader());
+        pipeline.addLast(new FrameReader(MessageCodec::decodeResponse), new RequestWriter());
     }
 
     /** For nodes: writes {@link ResponseFrame}, reads {@link RequestFrame}. */
     public static void addServerHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(newFrameDecoder(), new ResponseWriter(), new RequestReader());
+        pipeline.addLast(new FrameReader(MessageCodec::decodeRequest), new ResponseWriter());
     }
 
     /** Appends the frame with its length prefix. */
@@ -58,11 +59,6 @@ public final class FramePipeline {
         out.setInt(start - LENGTH_BYTES, length);
     }
 
-    private static LengthFieldBasedFrameDecoder newFrameDecoder() {
-        return new LengthFieldBasedFrameDecoder(
-                ProtocolLimits.MAX_FRAME_BYTES + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
-    }
-
     private static final class RequestWriter extends MessageToByteEncoder<RequestFrame> {
         @Override
         protected void encode(ChannelHandlerContext ctx, RequestFrame frame, ByteBuf out) {
@@ -77,17 +73,24 @@ public final class FramePipeline {
         }
     }
 
-    private static final class RequestReader extends MessageToMessageDecoder<ByteBuf> {
-        @Override
-        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-            out.add(MessageCodec.decodeRequest(in));
-        }
-    }
+    /** Decodes each frame where it has arrived, so that it needs no counted buffer of its own. */
+    private static final class FrameReader extends LengthFieldBasedFrameDecoder {
+        private final Function<ByteBuf, Object> codec;
 
-    private static final class ResponseReader extends MessageToMessageDecoder<ByteBuf> {
+        FrameReader(Function<ByteBuf, Object> codec) {
+            super(ProtocolLimits.MAX_FRAME_BYTES + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES);
+            this.codec = codec;
+        }
+
         @Override
-        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-            out.add(MessageCodec.decodeResponse(in));
+        protected ByteBuf extractFrame(
+                ChannelHandlerContext ctx, ByteBuf buffer, int index, int length) {
+            return buffer.slice(index, length);
+        }
+
+        @Override
+        protected @Nullable Object decode(ChannelHandlerContext ctx, ByteBuf in) throws Exception {
+            return super.decode(ctx, in) instanceof ByteBuf frame ? codec.apply(frame) : null;
         }
     }
 }
