@@ -91,6 +91,9 @@ public final class Main {
         Locale.setDefault(Locale.ROOT);
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8));
         StandardOutput output = StandardOutput.install();
+        // Netty would take a stack trace for a sample of its buffers, and wrap them, which slows
+        // down all code that uses buffers. The tests turn this on again.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         if (isCommand("server", args)) {
             QueuedAppender.install();
             // Pool buffers in chunks of 1 MiB instead of 4. Netty keeps two chunks per processor.
@@ -125,7 +128,6 @@ public final class Main {
         properties.putIfAbsent("io.netty.machineId", "00:00:00:00:00:00");
         properties.putIfAbsent("io.netty.processId", "0");
         properties.putIfAbsent("io.netty.allocator.type", "unpooled");
-        properties.putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     /** Builds the picocli command line, with the subcommands that these arguments need. */

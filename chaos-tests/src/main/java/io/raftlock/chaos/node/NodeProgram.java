@@ -25,7 +25,12 @@ public record NodeProgram(
         List<String> jvmFlags, List<Path> classPath, Map<String, String> environment) {
     private static final String MAIN = "io.raftlock.cli.Main";
     private static final List<String> JVM_FLAGS =
-            List.of("-Xms64m", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+            List.of(
+                    "-Xms64m",
+                    "-Xmx192m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Dio.netty.leakDetection.level=simple");
 
     public NodeProgram {
         jvmFlags = List.copyOf(jvmFlags);

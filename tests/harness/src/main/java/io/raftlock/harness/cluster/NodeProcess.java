@@ -11,7 +11,11 @@ import java.util.Optional;
 /** The process of one node. */
 public final class NodeProcess extends ServerProcess {
     static final List<String> JVM_FLAGS =
-            List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+            List.of(
+                    "-Xmx192m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Dio.netty.leakDetection.level=simple");
 
     private static final Duration CONNECT_BOUND = Duration.ofSeconds(30);
 
