@@ -3,7 +3,6 @@ package io.raftlock.server.admin;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.ReadTimeoutHandler;
@@ -15,6 +14,7 @@ import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
 import io.raftlock.server.wire.HttpRules;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -49,13 +49,7 @@ public final class AdminListener implements AutoCloseable {
         ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(loop)
-                        .childHandler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        accept(channel, pages, tls);
-                                    }
-                                });
+                        .childHandler(new Initializer(channel -> accept(channel, pages, tls)));
         Sockets.bind(bootstrap, address);
     }
 

@@ -3,7 +3,6 @@ package io.raftlock.server.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
@@ -19,6 +18,7 @@ import io.raftlock.server.wire.BufferMeter;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FileDescriptors;
 import io.raftlock.server.wire.FirstRequestTimeout;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -62,7 +62,7 @@ public final class ClientListener implements AutoCloseable {
     private final int maxConnections;
     private final @Nullable TlsPort tls;
     private final ConnectionLimit limit;
-    private final AtomicInteger pendingRefusals = new AtomicInteger();
+    private final Semaphore refusalSlots = new Semaphore(MAX_PENDING_REFUSALS);
     private final AtomicLong acceptedCount = new AtomicLong();
     private final AtomicLong busyRefusalCount = new AtomicLong();
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
@@ -99,12 +99,7 @@ public final class ClientListener implements AutoCloseable {
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, RESPONSE_WATER_MARK)
                         .childHandler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        accept(channel, System.nanoTime());
-                                    }
-                                });
+                                new Initializer(channel -> accept(channel, System.nanoTime())));
         serverChannel = Sockets.bind(bootstrap, address);
     }
 
@@ -167,7 +162,8 @@ public final class ClientListener implements AutoCloseable {
             if (isAtLimit) {
                 warnOfLimit(channel, nowNanos);
             }
-            if (tryReserveRefusalSlot(channel)) {
+            if (refusalSlots.tryAcquire()) {
+                channel.closeFuture().addListener(closed -> refusalSlots.release());
                 addHandlers(
                         channel,
                         new FirstRequestTimeout(),
@@ -178,19 +174,6 @@ public final class ClientListener implements AutoCloseable {
                 channel.close();
             }
         }
-    }
-
-    /**
-     * Reserves one of the {@link #MAX_PENDING_REFUSALS} slots until the connection closes, or
-     * returns false if none is free.
-     */
-    private boolean tryReserveRefusalSlot(Channel channel) {
-        if (pendingRefusals.getAndUpdate(count -> Math.min(count + 1, MAX_PENDING_REFUSALS))
-                == MAX_PENDING_REFUSALS) {
-            return false;
-        }
-        channel.closeFuture().addListener(closed -> pendingRefusals.decrementAndGet());
-        return true;
     }
 
     /**

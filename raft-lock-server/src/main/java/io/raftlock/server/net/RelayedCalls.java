@@ -10,9 +10,7 @@ import io.raftlock.server.relay.RelayLink;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -117,18 +115,16 @@ final class RelayedCalls implements RelayLink.Receiver {
             stream.abort();
         }
         stream = null;
-        List<ResponseFrame> frames = new ArrayList<>();
         if (announces) {
-            frames.add(new ResponseFrame(ResponseFrame.PUSH, new Response.NotLeader("")));
+            client.add(new ResponseFrame(ResponseFrame.PUSH, new Response.NotLeader("")));
         }
         unanswered.forEach(
                 (callId, count) -> {
                     for (int i = 0; i < count; i++) {
-                        frames.add(new ResponseFrame(callId, LOST));
+                        client.add(new ResponseFrame(callId, LOST));
                     }
                 });
         unanswered.clear();
-        frames.forEach(client::add);
         client.flush();
     }
 }

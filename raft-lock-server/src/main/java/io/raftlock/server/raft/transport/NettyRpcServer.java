@@ -12,7 +12,6 @@ import com.google.protobuf.Message;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
@@ -23,6 +22,7 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.server.wire.Backpressure;
 import io.raftlock.server.wire.ConnectionLimit;
 import io.raftlock.server.wire.FirstRequestTimeout;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.SocketWriter;
 import io.raftlock.server.wire.Sockets;
 
@@ -124,13 +124,7 @@ public final class NettyRpcServer implements RpcServer {
                         .group(acceptor, loops)
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, RESPONSE_WATER_MARK)
-                        .childHandler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        admit(channel);
-                                    }
-                                })
+                        .childHandler(new Initializer(this::admit))
                         .bind(bindAddress.getIp(), bindAddress.getPort())
                         .awaitUninterruptibly();
         if (!bindFuture.isSuccess()) {
