@@ -26,8 +26,9 @@ import java.util.function.Consumer;
  * lock.
  *
  * <p>Streams take turns in small chunks, and each has a window of bytes that it may have in flight.
- * A busy stream therefore delays the others by little. Both ends always read, so a slow client
- * cannot block the link.
+ * A busy stream therefore delays the others by little. A crowd of them does too: its turns are
+ * shorter, and the link has a window of its own. Both ends always read, so a slow client cannot
+ * block the link.
  *
  * <p>A batch consists of messages, each with a type (1 byte), a stream or term (8) and a size (4).
  * OPEN and DATA are followed by that many bytes.
@@ -53,6 +54,16 @@ public final class RelayLink implements RelayWire.Listener {
     /** Both ends widen a stream's first window to what a sender has in flight at least. */
     static final int FULL_WINDOW_BYTES = RequestWindow.MIN_BYTES;
 
+    /** The turn of a stream in a crowd, whose round would otherwise exceed one batch. */
+    static final int SHORT_CHUNK_BYTES = 256;
+
+    /**
+     * The link's window, in batches. A ping follows each batch's worth of bytes, and its answer
+     * shows that the other end has handled them. Sockets alone would hold megabytes, which nothing
+     * can overtake.
+     */
+    static final int MAX_UNANSWERED_PINGS = 8;
+
     static final long PING_INTERVAL_MILLIS = 500;
     static final int MAX_SILENT_INTERVALS = 4;
 
@@ -64,6 +75,8 @@ public final class RelayLink implements RelayWire.Listener {
     private final Queue<Stream> turns = new ArrayDeque<>();
     private final ByteBuf batch = Unpooled.buffer();
     private long lastStreamId;
+    private int bytesSincePing;
+    private int unansweredPings;
 
     private long leadingTerm;
     private boolean isClosed;
@@ -117,7 +130,7 @@ public final class RelayLink implements RelayWire.Listener {
                 return;
             }
             if (isDialer) {
-                writeHeader(PING, 0, 0);
+                ping();
                 flush();
             }
         }
@@ -158,7 +171,7 @@ public final class RelayLink implements RelayWire.Listener {
 
     /** Sends what the windows and the wire allow. The rest follows when they allow more. */
     public synchronized void flush() {
-        while (!turns.isEmpty() && wire.isWritable()) {
+        while (!turns.isEmpty() && unansweredPings < MAX_UNANSWERED_PINGS && wire.isWritable()) {
             while (!turns.isEmpty() && batch.readableBytes() < WINDOW_BYTES) {
                 turns.remove().takeTurn();
             }
@@ -171,7 +184,17 @@ public final class RelayLink implements RelayWire.Listener {
         batch.writeByte(type).writeLong(value).writeInt(size);
     }
 
+    private void ping() {
+        writeHeader(PING, 0, 0);
+        bytesSincePing = 0;
+        unansweredPings++;
+    }
+
     private void sendBatch() {
+        bytesSincePing += batch.readableBytes();
+        if (bytesSincePing >= WINDOW_BYTES) {
+            ping();
+        }
         if (batch.isReadable() && !isClosed) {
             wire.send(ByteBufUtil.getBytes(batch));
         }
@@ -208,13 +231,21 @@ public final class RelayLink implements RelayWire.Listener {
             case CREDIT -> withStream(value, stream -> stream.widen(size));
             case CLOSE -> withStream(value, Stream::closedByPeer);
             case PING -> answerPing();
-            case LEADS -> owner.leads(value);
+            case LEADS -> {
+                countAnswer();
+                owner.leads(value);
+            }
             default -> throw new ProtocolException("unknown relay message " + type);
         }
     }
 
     private synchronized void answerPing() {
         writeHeader(LEADS, leadingTerm, 0);
+    }
+
+    /** An announcement looks like an answer, and at worst lets one more batch pass. */
+    private synchronized void countAnswer() {
+        unansweredPings = Math.max(0, unansweredPings - 1);
     }
 
     private void withStream(long id, Consumer<Stream> action) {
@@ -365,7 +396,9 @@ public final class RelayLink implements RelayWire.Listener {
                 }
                 return;
             }
-            int size = Math.min(queue.readableBytes(), Math.min(CHUNK_BYTES, sendWindow));
+            int turnBytes =
+                    Math.clamp(WINDOW_BYTES / (turns.size() + 1), SHORT_CHUNK_BYTES, CHUNK_BYTES);
+            int size = Math.min(queue.readableBytes(), Math.min(turnBytes, sendWindow));
             writeHeader(DATA, id, size);
             batch.writeBytes(queue, size);
             sendWindow -= size;

@@ -4,7 +4,9 @@ import static io.raftlock.protocol.ProtocolLimits.MAX_FRAME_BYTES;
 import static io.raftlock.server.relay.RelayLink.CHUNK_BYTES;
 import static io.raftlock.server.relay.RelayLink.FULL_WINDOW_BYTES;
 import static io.raftlock.server.relay.RelayLink.MAX_SILENT_INTERVALS;
+import static io.raftlock.server.relay.RelayLink.MAX_UNANSWERED_PINGS;
 import static io.raftlock.server.relay.RelayLink.PING_INTERVAL_MILLIS;
+import static io.raftlock.server.relay.RelayLink.SHORT_CHUNK_BYTES;
 import static io.raftlock.server.relay.RelayLink.WINDOW_BYTES;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,11 +21,14 @@ import io.raftlock.server.wire.BufferBudget;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -164,6 +169,27 @@ class RelayLinkTest {
         holder.far().write(1, 10);
         exchange();
         assertThat(arrivals.indexOf(10)).isBetween(0, WINDOW_BYTES / CHUNK_BYTES + flood.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCrowdDelaysASmallFrameByTheWindowOfTheLinkAndOneShortRound(boolean isRequests) {
+        wires.dialer.isBuffered = true;
+        wires.acceptor.isBuffered = true;
+        Function<Pair, StreamEnd> sender = isRequests ? Pair::near : Pair::far;
+        List<Pair> crowd = Stream.generate(this::connect).limit(1_000).toList();
+        Pair holder = connect();
+        crowd.forEach(pair -> sender.apply(pair).write(64, 128 - Integer.BYTES));
+        (isRequests ? follower : leader).link.flush();
+        sender.apply(holder).write(1, 10);
+        exchange();
+
+        assertThat(arrivals).hasSize(64_001);
+        assertThat(arrivals.indexOf(10) * 128)
+                .isBetween(
+                        0,
+                        (MAX_UNANSWERED_PINGS + 1) * WINDOW_BYTES
+                                + crowd.size() * SHORT_CHUNK_BYTES);
     }
 
     @Test

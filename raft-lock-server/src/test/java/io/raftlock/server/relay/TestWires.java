@@ -57,6 +57,9 @@ public final class TestWires {
         /** Whether the batches that this end sends stay under way. */
         public boolean isStalled;
 
+        /** Whether this end takes any amount at once, as a socket with large buffers does. */
+        public boolean isBuffered;
+
         public long sentBytes;
 
         private final Queue<byte[]> underWay = new ArrayDeque<>();
@@ -79,7 +82,7 @@ public final class TestWires {
 
         @Override
         public boolean isWritable() {
-            return underWay.isEmpty();
+            return isBuffered || underWay.isEmpty();
         }
 
         @Override
