@@ -161,6 +161,7 @@ final class Gateway {
     private final class HttpLink extends Link {
         private final Key key;
         private @Nullable SessionId session;
+        private long answers;
 
         HttpLink(Key key) {
             super(platform, key.caller(), IDLE_TIMEOUT_NANOS);
@@ -226,6 +227,7 @@ final class Gateway {
         private final class Exchange extends LeaderCall {
             private final Request request;
             private final boolean needsSession;
+            private final long answersBefore = answers;
             private final CompletableFuture<Response> result = new CompletableFuture<>();
 
             Exchange(Request request, boolean needsSession) {
@@ -242,6 +244,7 @@ final class Gateway {
             @Override
             protected void answered(Response response) {
                 forget(this);
+                answers++;
                 if (response instanceof Response.SessionOpened opened) {
                     session = opened.session();
                 }
@@ -265,6 +268,13 @@ final class Gateway {
 
             @Override
             protected void timedOut(Response.@Nullable Refused busy) {
+                if (busy == null && isReady() && answers > answersBefore) {
+                    fail(
+                            new ApiError(
+                                    ErrorCode.BUSY,
+                                    "the request has waited too long behind others of this caller: send fewer at once, and read their responses"));
+                    return;
+                }
                 fail(
                         busy == null
                                 ? new ApiError(

@@ -115,6 +115,16 @@ class GatewayTest {
     }
 
     @Test
+    void aQueryThatWaitsTooLongBehindAnsweredOnesIsRefusedAsBusy() {
+        CompletableFuture<Response> earlier = gateway.ask(ANYONE, QUERY);
+        CompletableFuture<Response> later = gateway.ask(ANYONE, QUERY);
+        script = request -> received.size() == 1 ? new Response.Done() : null;
+
+        assertThat(codeOf(later)).isEqualTo("BUSY");
+        assertThat(earlier).isCompletedWithValue(new Response.Done());
+    }
+
+    @Test
     void aKeepAlivePassesTheWorkOfItsSession() {
         script = request -> request instanceof Request.KeepAlive ? ALIVE : null;
         for (long number = 1; number <= 1_000; number++) {
