@@ -223,6 +223,9 @@ final class ConfigYaml {
         String problem = String.valueOf(malformed.getMessage()).strip();
         if (problem.matches("(?s)while scanning (an alias|an anchor|a tag).*")) {
             problem = "found an unquoted value that starts with *, & or !: put it in quotes";
+        } else if (problem.startsWith("while scanning for the next token")) {
+            problem =
+                    "found a tab, or text that starts with `, @ or %: indent with spaces, put such a value in quotes, and remove code fences";
         }
         problem = String.join(";", SOURCE_EXCERPT.split(problem, 0));
         Mark mark =

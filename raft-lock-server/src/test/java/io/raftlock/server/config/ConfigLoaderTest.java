@@ -315,6 +315,12 @@ class ConfigLoaderTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"\tnode-id: n1\n", "```yaml\nnode-id: n1\n```\n", "node-id: @n1\n"})
+    void aCharacterThatStartsNothingInYamlIsExplained(String text) {
+        assertRefused(text, ":1: found a tab, or text that starts with `, @ or %: indent with");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"- n1\n", "just words\n", "5\n"})
     void whatHasNoKeysIsRefused(String text) {
         assertRefused(text, ":1: expected nested keys");
