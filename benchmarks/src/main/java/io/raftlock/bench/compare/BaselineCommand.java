@@ -251,9 +251,14 @@ public final class BaselineCommand implements Callable<Integer> {
                 current.add(run.rate(Build.CURRENT));
                 baseline.add(run.rate(Build.BASELINE));
             }
+            Series ratios = current.over(baseline);
             System.out.printf(
-                    "  %s, %d of %d pairs: %s%n",
-                    cell, pair + 1, turns.repeats(), current.over(baseline).text(2));
+                    "  %s, pair %d of %d: %s, median %s%n",
+                    cell,
+                    pair + 1,
+                    turns.repeats(),
+                    Series.format(ratios.last(), 2),
+                    ratios.text(2));
         }
         return List.of(
                 cell.toString(), baseline.text(0), current.text(0), current.over(baseline).text(2));

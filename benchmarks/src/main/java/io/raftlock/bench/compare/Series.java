@@ -23,6 +23,10 @@ final class Series {
         return ratios;
     }
 
+    double last() {
+        return values.getLast();
+    }
+
     double median() {
         return Median.of(sorted());
     }
