@@ -5,7 +5,6 @@ import io.raftlock.protocol.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Checks that a node has caught up with the leader, and that the cluster can lose one more node.
@@ -54,7 +53,7 @@ record Redundancy(StatusReport previousReport, StatusReport currentReport) {
         }
         return Optional.of(
                 "the loss of one more node would cost the majority: "
-                        + problems.stream().collect(Collectors.joining("; ")));
+                        + String.join("; ", problems));
     }
 
     /**

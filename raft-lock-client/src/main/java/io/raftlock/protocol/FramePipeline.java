@@ -28,14 +28,14 @@ public final class FramePipeline {
 
     /** Appends the frame with its length prefix. */
     public static void writeFrame(RequestFrame frame, ByteBuf out) {
-        int start = beginFrame(out);
+        int start = out.writeInt(0).writerIndex();
         MessageCodec.encode(frame, out);
         endFrame(out, start);
     }
 
     /** Appends the frame with its length prefix. */
     public static void writeFrame(ResponseFrame frame, ByteBuf out) {
-        int start = beginFrame(out);
+        int start = out.writeInt(0).writerIndex();
         try {
             MessageCodec.encode(frame, out);
             endFrame(out, start);
@@ -44,11 +44,6 @@ public final class FramePipeline {
             out.writerIndex(start - LENGTH_BYTES);
             throw unwritable;
         }
-    }
-
-    private static int beginFrame(ByteBuf out) {
-        out.writeInt(0);
-        return out.writerIndex();
     }
 
     private static void endFrame(ByteBuf out, int start) {

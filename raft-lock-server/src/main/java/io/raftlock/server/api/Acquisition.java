@@ -193,8 +193,7 @@ final class Acquisition {
      */
     private void pollLater() {
         gateway.schedule(
-                this::poll,
-                Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, session.ttlMillis() / 4)));
+                this::poll, Math.clamp(session.ttlMillis() / 4, MIN_POLL_MILLIS, MAX_POLL_MILLIS));
     }
 
     private void poll() {

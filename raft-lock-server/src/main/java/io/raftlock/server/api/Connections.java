@@ -5,6 +5,7 @@ import io.raftlock.server.wire.FileDescriptors;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -16,7 +17,7 @@ final class Connections {
     private final Set<Channel> openChannels = new HashSet<>();
 
     /** The idle connections, longest idle first. */
-    private final Set<Channel> idleChannels = new LinkedHashSet<>();
+    private final SequencedSet<Channel> idleChannels = new LinkedHashSet<>();
 
     Connections(int maxConnections) {
         this.maxConnections = maxConnections;
@@ -28,7 +29,7 @@ final class Connections {
             if (idleChannels.isEmpty()) {
                 return false;
             }
-            Channel oldest = idleChannels.iterator().next();
+            Channel oldest = idleChannels.getFirst();
             forget(oldest);
             oldest.close();
         }

@@ -46,7 +46,7 @@ public final class ClientListener implements AutoCloseable {
      * requests per wake-up.
      */
     private static final int IO_THREADS =
-            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+            Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
     /**
      * How many excess connections may wait for a refusal at once. Further ones are closed without a

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -34,7 +35,7 @@ final class RelayedClients implements RelayLink.Owner {
     private final Set<StreamChannel> channels = new LinkedHashSet<>();
 
     /** Oldest first. */
-    private final Set<StreamChannel> unauthenticated = new LinkedHashSet<>();
+    private final SequencedSet<StreamChannel> unauthenticated = new LinkedHashSet<>();
 
     private volatile long leadingTerm;
 
@@ -113,7 +114,7 @@ final class RelayedClients implements RelayLink.Owner {
             if (unauthenticated.isEmpty()) {
                 return false;
             }
-            unauthenticated.iterator().next().close();
+            unauthenticated.getFirst().close();
         }
         channels.add(channel);
         unauthenticated.add(channel);

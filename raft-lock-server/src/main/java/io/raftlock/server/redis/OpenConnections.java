@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ final class OpenConnections {
     private final Set<RedisConnection> lockClients = ConcurrentHashMap.newKeySet();
 
     /** When each host last polled the Sentinels while there was a leader, oldest first. */
-    private final Map<String, Long> polledAtNanos = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> polledAtNanos = new LinkedHashMap<>();
 
     private long lastTickNanos;
     private long previousTickNanos;
@@ -126,7 +127,7 @@ final class OpenConnections {
             polledAtNanos.put(host, platform.nanoTime());
         }
         if (polledAtNanos.size() > MAX_POLLING_HOSTS) {
-            polledAtNanos.remove(polledAtNanos.keySet().iterator().next());
+            polledAtNanos.pollFirstEntry();
         }
     }
 

@@ -11,7 +11,6 @@ import io.raftlock.io.HostPort;
 import io.raftlock.protocol.LockName;
 import io.raftlock.server.wire.ConnectionLog;
 import io.raftlock.server.wire.LingeringClose;
-import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -234,7 +233,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         end(null);
         // Close as soon as the replies are written. With a LingeringClose, a short-lived connection
         // would go on counting against the connection limit.
-        allRepliesWritten.thenRun(() -> Sockets.close(channel));
+        allRepliesWritten.thenRun(() -> channel.close());
     }
 
     private void end(@Nullable Reply finalReply) {
@@ -465,7 +464,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             CLOSE_LOG.note(channel, String.valueOf(cause.getMessage()));
             endWith("ERR Protocol error: " + cause.getMessage());
         } else if (cause instanceof IOException) {
-            Sockets.close(channel);
+            channel.close();
         } else {
             CLOSE_LOG.close(channel, cause.toString());
         }

@@ -213,7 +213,7 @@ public final class RedisListener implements AutoCloseable {
         isStopping = true;
         Channel channel = listening;
         if (channel != null) {
-            Sockets.close(channel);
+            channel.close();
             Runnable _ = Sockets.schedule(channel, openConnections::closeThoseThatStay, 0);
         }
     }

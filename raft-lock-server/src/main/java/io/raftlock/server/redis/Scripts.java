@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
@@ -17,8 +17,10 @@ import java.util.function.Function;
 final class Scripts {
     static final int MAX_PER_TABLE = 256;
 
-    private final Map<String, Lua.Block> loadedScripts = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<String, Lua.Block> evalScripts = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<String, Lua.Block> loadedScripts =
+            new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<String, Lua.Block> evalScripts =
+            new LinkedHashMap<>(16, 0.75f, true);
 
     static boolean isEvalCommand(String upperCaseName) {
         return upperCaseName.equals("EVAL") || upperCaseName.equals("EVALSHA");
@@ -98,10 +100,11 @@ final class Scripts {
      * Returns the parsed script, caching it if it is new. A full table evicts its least recently
      * used script.
      */
-    private static Lua.Block add(Map<String, Lua.Block> table, String hash, String source) {
+    private static Lua.Block add(
+            SequencedMap<String, Lua.Block> table, String hash, String source) {
         Lua.Block script = table.computeIfAbsent(hash, unknown -> LuaParser.parse(source));
         if (table.size() > MAX_PER_TABLE) {
-            table.remove(table.keySet().iterator().next());
+            table.pollFirstEntry();
         }
         return script;
     }

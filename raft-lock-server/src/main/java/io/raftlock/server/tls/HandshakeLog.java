@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,7 +24,7 @@ final class HandshakeLog {
     private final AtomicLong failures = new AtomicLong();
 
     /** When each line was last logged, the oldest first. */
-    private final Map<String, Long> loggedNanos = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> loggedNanos = new LinkedHashMap<>();
 
     /**
      * Records a refused inbound connection.
@@ -65,7 +65,7 @@ final class HandshakeLog {
         loggedNanos.remove(line);
         loggedNanos.put(line, now);
         if (loggedNanos.size() > MAX_REMEMBERED_LINES) {
-            loggedNanos.remove(loggedNanos.keySet().iterator().next());
+            loggedNanos.pollFirstEntry();
         }
         return true;
     }

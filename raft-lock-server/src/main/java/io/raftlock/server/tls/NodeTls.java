@@ -57,7 +57,7 @@ public final class NodeTls implements AutoCloseable {
      * leaves processors for the rest of the node.
      */
     private static final int HANDSHAKE_THREADS =
-            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+            Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
     /** The TLS contexts built from the files, for each port and for outbound connections. */
     private record Contexts(

@@ -41,7 +41,7 @@ public final class ConnectionLog {
         if (channel.isOpen() && channel.attr(CLOSING).setIfAbsent(true) == null) {
             channel.config().setAutoRead(false);
             log(channel, reason, System.nanoTime());
-            Sockets.close(channel);
+            channel.close();
         }
     }
 

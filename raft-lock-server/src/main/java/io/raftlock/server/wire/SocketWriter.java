@@ -70,7 +70,7 @@ public final class SocketWriter {
         try {
             isDone = writeOrQueue(bytes, whenDone);
         } catch (IOException broken) {
-            Sockets.close(channel);
+            channel.close();
             isDone = true;
         }
         if (isDone) {
@@ -114,7 +114,7 @@ public final class SocketWriter {
                             writeCompleted(length);
                             whenDone.run();
                             if (!done.isSuccess()) {
-                                Sockets.close(channel);
+                                channel.close();
                             }
                         });
     }

@@ -88,11 +88,6 @@ public final class Sockets {
         return new NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
     }
 
-    /** Closes the channel without waiting; its handlers learn when it is closed. */
-    public static void close(Channel channel) {
-        channel.close();
-    }
-
     /** Initiates shutdown of the event loops, without waiting for it to complete. */
     public static Future<?> stop(EventLoopGroup loops) {
         return loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -38,7 +38,7 @@ public final class IoThreads {
 
     /** Returns the number of I/O threads to use for the given number of processors. */
     static int count(int processors) {
-        return Math.max(1, Math.min(MAX_THREADS, processors / 2));
+        return Math.clamp(processors / 2, 1, MAX_THREADS);
     }
 
     /** Registers a client, and returns the thread assigned to that client. */

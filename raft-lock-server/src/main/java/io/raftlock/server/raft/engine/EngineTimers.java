@@ -100,8 +100,7 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
         @Override
         public Timeout newTimeout(TimerTask check, long delay, TimeUnit unit) {
             long millis = unit.toMillis(delay);
-            long checks =
-                    Math.max(1, Math.min(MAX_CHECKS_PER_TIMEOUT, millis / MIN_INTERVAL_MILLIS));
+            long checks = Math.clamp(millis / MIN_INTERVAL_MILLIS, 1, MAX_CHECKS_PER_TIMEOUT);
             return timer.newTimeout(check, millis / checks, TimeUnit.MILLISECONDS);
         }
 

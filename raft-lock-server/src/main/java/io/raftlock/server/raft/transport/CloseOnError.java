@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.raftlock.server.wire.ConnectionLog;
-import io.raftlock.server.wire.Sockets;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +39,6 @@ final class CloseOnError extends ChannelInboundHandlerAdapter {
         } else {
             LOG.error("Raft connection with {} failed", ctx.channel().remoteAddress(), cause);
         }
-        Sockets.close(ctx.channel());
+        ctx.channel().close();
     }
 }

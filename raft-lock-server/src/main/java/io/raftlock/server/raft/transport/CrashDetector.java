@@ -6,10 +6,10 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -66,11 +66,7 @@ public final class CrashDetector implements AutoCloseable {
                 Sockets.client()
                         .group(loop)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                        .handler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {}
-                                });
+                        .handler(new Initializer(channel -> {}));
     }
 
     /** Must be called for the first append request on each connection, from any thread. */
@@ -110,7 +106,7 @@ public final class CrashDetector implements AutoCloseable {
         ChannelFuture connect = probeBootstrap.connect(leader.getIp(), leader.getPort());
         connect.addListener(
                 done -> {
-                    Sockets.close(connect.channel());
+                    connect.channel().close();
                     if (!isConnectionRefused(done.cause())) {
                         long pauseMillis = FIRST_PAUSE_MILLIS << (attempt - 1);
                         schedule(pauseMillis, () -> probe(leader, watch, attempt + 1));

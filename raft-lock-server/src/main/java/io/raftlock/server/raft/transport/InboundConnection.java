@@ -12,7 +12,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.raftlock.server.tls.PeerCertificate;
 import io.raftlock.server.wire.SocketWriter;
-import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -196,7 +195,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
 
     @Override
     public void close() {
-        Sockets.close(channel);
+        channel.close();
     }
 
     static ErrorResponse error(RaftError code, String message) {

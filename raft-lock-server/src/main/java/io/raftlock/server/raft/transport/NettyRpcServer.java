@@ -242,7 +242,7 @@ public final class NettyRpcServer implements RpcServer {
     }
 
     void closeConnections() {
-        connections.forEach(Sockets::close);
+        connections.forEach(Channel::close);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.collection.LongObjectHashMap;
 import io.raftlock.server.wire.SocketWriter;
-import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +74,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     void close() {
-        Sockets.close(channel);
+        channel.close();
     }
 
     /**
@@ -196,7 +195,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         } else {
             call.fail(
                     new RemotingException(answer.type() + " is not a response to " + call.type()));
-            Sockets.close(channel);
+            channel.close();
         }
     }
 
@@ -221,7 +220,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         List<OutboundCall> overdueCalls = takeOverdue(dueNanos, now);
         // Close before failing the calls, as a caller that retries at once needs a new connection.
         if (detector.shouldClose(now)) {
-            Sockets.close(channel);
+            channel.close();
         }
         for (OutboundCall call : overdueCalls) {
             call.fail(

@@ -10,10 +10,10 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.raftlock.server.wire.Initializer;
 import io.raftlock.server.wire.Sockets;
 
 import org.jspecify.annotations.Nullable;
@@ -61,12 +61,8 @@ final class PeerLink {
                 baseBootstrap
                         .clone(loop)
                         .handler(
-                                new ChannelInitializer<Channel>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        initPipeline(channel, security, introductions);
-                                    }
-                                });
+                                new Initializer(
+                                        channel -> initPipeline(channel, security, introductions)));
     }
 
     EventLoop loop() {

@@ -88,7 +88,7 @@ final class RelayConnection extends SimpleChannelInboundHandler<Frame> implement
 
     @Override
     public void close() {
-        Sockets.close(channel);
+        channel.close();
     }
 
     @Override

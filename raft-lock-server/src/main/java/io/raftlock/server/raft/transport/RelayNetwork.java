@@ -109,7 +109,7 @@ public final class RelayNetwork implements AutoCloseable {
         attempts.forEach(
                 (peer, attempt) -> {
                     if (!members.contains(peer)) {
-                        Sockets.close(attempt.channel());
+                        attempt.channel().close();
                     }
                 });
         attempts.keySet().retainAll(members);
@@ -166,7 +166,7 @@ public final class RelayNetwork implements AutoCloseable {
             timeout =
                     channel.eventLoop()
                             .schedule(
-                                    () -> Sockets.close(channel),
+                                    () -> channel.close(),
                                     HANDSHAKE_TIMEOUT_MILLIS,
                                     TimeUnit.MILLISECONDS);
         }
@@ -197,7 +197,7 @@ public final class RelayNetwork implements AutoCloseable {
             } else {
                 LOG.debug(
                         "No relay link to {}: {}", peer, IntroductionText.refusalIn(answer.body()));
-                Sockets.close(ctx.channel());
+                ctx.channel().close();
             }
         }
     }

@@ -10,7 +10,6 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.server.Patience;
-import io.raftlock.server.wire.Sockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +48,7 @@ class CrashDetectorTest {
 
     @Test
     void aPortThatClosesAfterTheConnectionsIsProbedAgain() throws Exception {
-        Sockets.close(connectionOf(leader));
+        connectionOf(leader).close();
         port.accept().close();
         port.close();
 
@@ -58,7 +57,7 @@ class CrashDetectorTest {
 
     @Test
     void aLeaderThatAcceptsProbesHasNotCrashed() throws Exception {
-        Sockets.close(connectionOf(leader));
+        connectionOf(leader).close();
         for (int probe = 0; probe < CrashDetector.MAX_PROBES; probe++) {
             port.accept().close();
         }
@@ -72,10 +71,10 @@ class CrashDetectorTest {
         Channel heartbeats = connectionOf(leader);
         port.close();
 
-        Sockets.close(entries);
+        entries.close();
         assertNoCrashSoFar();
 
-        Sockets.close(heartbeats);
+        heartbeats.close();
         assertThat(nextCrash()).isEqualTo(leader);
     }
 
@@ -91,7 +90,7 @@ class CrashDetectorTest {
     /** Crashes are reported in order, so an earlier one would come before that of another node. */
     private void assertNoCrashSoFar() throws Exception {
         PeerId other = new PeerId("127.0.0.1", new LoopbackPorts().next(), 1);
-        Sockets.close(connectionOf(other));
+        connectionOf(other).close();
         assertThat(nextCrash()).isEqualTo(other);
     }
 
