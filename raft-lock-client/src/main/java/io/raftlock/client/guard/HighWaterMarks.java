@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -45,7 +45,7 @@ public final class HighWaterMarks {
     private final Map<String, Mark> marks = new HashMap<>();
 
     /** The marks retained between calls, least recently accepted first. */
-    private final Set<Mark> retainedMarks = new LinkedHashSet<>();
+    private final SequencedSet<Mark> retainedMarks = new LinkedHashSet<>();
 
     /** The highest of all forgotten marks, at which the mark of an unknown lock starts. */
     private long highestForgotten;
@@ -138,7 +138,7 @@ public final class HighWaterMarks {
         }
         forgetIfUnused(mark);
         if (retainedMarks.size() > limit) {
-            Mark oldest = retainedMarks.iterator().next();
+            Mark oldest = retainedMarks.getFirst();
             retainedMarks.remove(oldest);
             forgetIfUnused(oldest);
         }

@@ -5,11 +5,13 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +38,7 @@ public final class ConnectionLimit {
     private final Map<Channel, Slot> slots = new HashMap<>();
 
     /** Untrusted connections by host, oldest first. No set is empty. */
-    private final Map<String, Set<Slot>> untrustedByHost = new HashMap<>();
+    private final Map<String, SequencedSet<Slot>> untrustedByHost = new HashMap<>();
 
     /**
      * The spares, by the order of their admission. The newest is evicted first, so that clients
@@ -135,29 +137,28 @@ public final class ConnectionLimit {
      */
     private @Nullable Slot chooseVictim(Slot newcomer) {
         long nowNanos = newcomer.acceptedNanos();
-        Set<Slot> largestGroup =
+        SequencedSet<Slot> largestGroup =
                 untrustedByHost.values().stream()
                         .max(
-                                Comparator.<Set<Slot>>comparingInt(Set::size)
+                                Comparator.<SequencedSet<Slot>>comparingInt(Set::size)
                                         .thenComparingLong(
                                                 hostSlots ->
                                                         nowNanos
-                                                                - oldest(hostSlots)
+                                                                - hostSlots
+                                                                        .getFirst()
                                                                         .acceptedNanos()))
                         .orElse(null);
         if (largestGroup == null) {
             return null;
         }
-        int newcomerGroupSize = untrustedByHost.getOrDefault(newcomer.host(), Set.of()).size() + 1;
-        Slot oldest = oldest(largestGroup);
+        int newcomerGroupSize =
+                untrustedByHost.getOrDefault(newcomer.host(), Collections.emptySortedSet()).size()
+                        + 1;
+        Slot oldest = largestGroup.getFirst();
         return largestGroup.size() > newcomerGroupSize
                         || nowNanos - oldest.acceptedNanos() >= HANDSHAKE_ALLOWANCE_NANOS
                 ? oldest
                 : null;
-    }
-
-    private static Slot oldest(Set<Slot> hostSlots) {
-        return hostSlots.iterator().next();
     }
 
     private static String hostOf(Channel channel) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -36,7 +37,7 @@ final class ThreadHolds {
     private final Map<LockName, LockKey> lockSetsByMember = new HashMap<>();
 
     /** The locks whose holds have reached their time limit, in that order. */
-    private final Set<LockKey> expiredLocks = new LinkedHashSet<>();
+    private final SequencedSet<LockKey> expiredLocks = new LinkedHashSet<>();
 
     /** A hold and its reentrancy count, which is confined to the owning thread. */
     static final class ReentrantHold {
@@ -73,7 +74,7 @@ final class ThreadHolds {
         if (holds.get(lock) == entry
                 && expiredLocks.add(lock)
                 && expiredLocks.size() > MAX_EXPIRED_HOLDS) {
-            LockKey oldest = expiredLocks.iterator().next();
+            LockKey oldest = expiredLocks.getFirst();
             // Lets the rest of the client forget the hold too.
             Objects.requireNonNull(holds.get(oldest)).hold.markTold();
             remove(oldest);
