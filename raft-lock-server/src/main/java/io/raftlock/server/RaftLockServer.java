@@ -228,6 +228,10 @@ public final class RaftLockServer implements AutoCloseable {
                 new NodeEvents(service, history, metrics),
                 EntryObserver.onClassPath(),
                 clock::clusterMillis);
+        RedisListener port = redis;
+        if (port != null) {
+            group.relays().ifPresent(relays -> relays.dialOn(port.loops()));
+        }
         history.start();
         if (config.adminAddress().isPresent() || config.apiAddress().isPresent()) {
             lockAges.start(() -> frontEnd.newAgeScan(config.get(ConfigKeys.IGNORED_PREFIXES)));

@@ -32,8 +32,8 @@ final class Relays implements RelayHost {
     }
 
     @Override
-    public RelayWire.Listener dialed(String memberId, RelayWire wire) {
-        return routes.dialed(memberId, wire, budget);
+    public RelayWire.Listener dialed(String memberId, RelayWire wire, boolean isShared) {
+        return routes.dialed(memberId, wire, isShared, budget);
     }
 
     @Override

@@ -13,8 +13,10 @@ import io.raftlock.server.wire.BufferBudget;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +31,16 @@ final class Routes {
     private final ReplicatedLog log;
     private final Set<Member> members = new LinkedHashSet<>();
     private final Set<ClientConnection> clients = new LinkedHashSet<>();
+
+    /**
+     * The links of a gateway's thread, by member. They carry its streams while they are open, but
+     * have no say in the route.
+     */
+    @SuppressWarnings(
+            "ThreadLocalUsage") // Several nodes can share a JVM, or a simulation's thread.
+    private final ThreadLocal<Map<String, RelayLink>> ownLinks =
+            ThreadLocal.withInitial(HashMap::new);
+
     private Route route = new Route(0, "", false, false);
     private @Nullable Member leader;
 
@@ -62,14 +74,20 @@ final class Routes {
         public void closed() {
             synchronized (Routes.this) {
                 members.remove(this);
+                ownLinks.get().remove(id);
                 refresh(false);
             }
         }
     }
 
-    synchronized RelayWire.Listener dialed(String memberId, RelayWire wire, BufferBudget budget) {
+    synchronized RelayWire.Listener dialed(
+            String memberId, RelayWire wire, boolean isShared, BufferBudget budget) {
         Member member = new Member(memberId, wire, budget);
-        members.add(member);
+        if (isShared) {
+            members.add(member);
+        } else {
+            ownLinks.get().put(memberId, member.link);
+        }
         member.link.start();
         return member.link;
     }
@@ -100,7 +118,9 @@ final class Routes {
                         || (current != null
                                 && request.term() == route.term()
                                 && routeOf(client).relays()
-                                && client.relayOver(current.link, request));
+                                && client.relayOver(
+                                        ownLinks.get().getOrDefault(current.id, current.link),
+                                        request));
         client.send(
                 callId,
                 isServed ? new Response.Done() : new Response.NotLeader(route.leaderAddress()));

@@ -101,6 +101,11 @@ public final class RedisListener implements AutoCloseable {
         shared.channels().holdEnded(lock);
     }
 
+    /** Returns the port's single event loop. */
+    public EventLoopGroup loops() {
+        return loops;
+    }
+
     public MeterBinder metrics() {
         return shared.metrics();
     }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Which streams a follower opens and a leader serves, and how they end. */
@@ -54,6 +55,36 @@ class RelayedClientsTest {
 
         client.isBacklogged = false;
         assertThat(client.ask(QUERY)).isInstanceOf(Response.LockFree.class);
+    }
+
+    @Test
+    void aGatewaysLinkCarriesOnlyTheClientsOfItsThreadAndItsLossEndsOnlyTheirStreams() {
+        TestWires own = nodes.dialOwnLink();
+        Line other = CompletableFuture.supplyAsync(() -> nodes.relayed(1)).join();
+        Line caller = nodes.relayed(1);
+
+        assertThat(other.ask(QUERY)).isInstanceOf(Response.LockFree.class);
+        long call = caller.send(QUERY);
+        assertThat(caller.answerTo(call)).isNull();
+        own.settle();
+        assertThat(caller.answerTo(call)).isInstanceOf(Response.LockFree.class);
+
+        own.dialer.close();
+        own.settle();
+        assertThat(caller.pushes).containsExactly(new Response.NotLeader(""));
+        assertThat(other.pushes).isEmpty();
+        assertThat(caller.use(2).ask(QUERY)).isInstanceOf(Response.LockFree.class);
+    }
+
+    @Test
+    void aGatewaysLinkAloneOffersNoRoute() {
+        TestWires _ = nodes.dialOwnLink();
+        Line client = nodes.relayed(1);
+
+        nodes.wires.dialer.close();
+        nodes.settle();
+
+        assertThat(client.pushes).endsWith(new Response.Route(1, "127.0.0.1:7402", false, false));
     }
 
     @Test

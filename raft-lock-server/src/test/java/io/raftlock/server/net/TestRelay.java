@@ -25,18 +25,27 @@ final class TestRelay {
     final TestWires wires = new TestWires();
     final TestLeader leader = new TestLeader();
     final TestLeader follower = new TestLeader();
+    private final RelayHost accepting;
+    private final RelayHost dialing;
 
     TestRelay(boolean isEncrypted) {
         wires.isEncrypted = isEncrypted;
         follower.log.setLeadership(new Leadership("FOLLOWER", 1, false, "n2"));
-        RelayHost accepting = leader.frontEnd.enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS);
+        accepting = leader.frontEnd.enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS);
         leader.frontEnd.leaderStarted(1);
         wires.acceptor.listener = accepting.accepted(wires.acceptor);
-        wires.dialer.listener =
-                follower.frontEnd
-                        .enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS)
-                        .dialed("n2", wires.dialer);
+        dialing = follower.frontEnd.enableRelays(MAX_STREAMS, BufferBudget.OF_PROCESS);
+        wires.dialer.listener = dialing.dialed("n2", wires.dialer, /* isShared= */ true);
         settle();
+    }
+
+    /** Adds a link that belongs to the calling thread. */
+    TestWires dialOwnLink() {
+        TestWires own = new TestWires();
+        own.acceptor.listener = accepting.accepted(own.acceptor);
+        own.dialer.listener = dialing.dialed("n2", own.dialer, /* isShared= */ false);
+        own.settle();
+        return own;
     }
 
     void settle() {

@@ -91,7 +91,7 @@ final class SimRelays {
         }
 
         private void established() {
-            dialer.listener = dialer.node.relayHost().dialed(acceptor.node.address, dialer);
+            dialer.listener = dialer.node.relayHost().dialed(acceptor.node.address, dialer, true);
         }
 
         void fallSilent() {

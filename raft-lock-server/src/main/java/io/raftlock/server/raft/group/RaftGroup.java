@@ -172,6 +172,11 @@ public final class RaftGroup implements ReplicatedLog {
         relayHost = host;
     }
 
+    /** Returns the relay links, once the group has started with a host for them. */
+    public Optional<RelayNetwork> relays() {
+        return Optional.ofNullable(relays);
+    }
+
     /** Sets the observer of changes to lock holds. Must be called before {@link #start}. */
     public void observeHolds(HoldObserver observer) {
         state.observeHolds(observer);
@@ -390,7 +395,7 @@ public final class RaftGroup implements ReplicatedLog {
         if (watch != null) {
             watch.close();
         }
-        Optional.ofNullable(relays).ifPresent(RelayNetwork::close);
+        relays().ifPresent(RelayNetwork::close);
         NettyRpcServer rpcServer = server;
         if (rpcServer != null) {
             rpcServer.shutdown();

@@ -10,8 +10,8 @@ import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
@@ -57,9 +57,9 @@ public final class NettyRpcServer implements RpcServer {
 
     /**
      * Enough event loops for each connection to have its own: every peer has one for calls, one for
-     * heartbeats, one for pings and one for relayed clients. A loop starts its thread on first use.
+     * heartbeats, one for pings, and up to two relay links. A loop starts its thread on first use.
      */
-    private static final int LOOPS = 4 * (ProtocolLimits.MAX_MEMBERS - 1);
+    private static final int LOOPS = 5 * (ProtocolLimits.MAX_MEMBERS - 1);
 
     private static final WriteBufferWaterMark RESPONSE_WATER_MARK =
             new WriteBufferWaterMark(512 << 10, 1 << 20);
@@ -119,19 +119,21 @@ public final class NettyRpcServer implements RpcServer {
      * binding fails, the server cannot be used any more.
      */
     public void bind() throws IOException {
-        ChannelFuture bindFuture =
+        ServerBootstrap bootstrap =
                 Sockets.server()
                         .group(acceptor, loops)
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, RESPONSE_WATER_MARK)
-                        .childHandler(new Initializer(this::admit))
-                        .bind(bindAddress.getIp(), bindAddress.getPort())
-                        .awaitUninterruptibly();
-        if (!bindFuture.isSuccess()) {
+                        .childHandler(new Initializer(this::admit));
+        try {
+            serverChannel =
+                    Sockets.bind(
+                            bootstrap,
+                            new InetSocketAddress(bindAddress.getIp(), bindAddress.getPort()));
+        } catch (IOException failure) {
             shutdown();
-            throw bindFailure(bindFuture.cause());
+            throw bindFailure(failure);
         }
-        serverChannel = bindFuture.channel();
     }
 
     private IOException bindFailure(Throwable cause) {

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
@@ -30,8 +29,8 @@ import java.util.function.Function;
 
 /**
  * Keeps a relay link to every member that answers pings, so that a failover needs no handshake, and
- * decides who may open one to this node. The links have their own event loop, which owns this
- * state, so they never delay Raft.
+ * decides who may open one to this node. The links have their own event loop, so they never delay
+ * Raft. A gateway can have further links on its loop. Each loop owns its attempts to connect.
  */
 public final class RelayNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayNetwork.class);
@@ -47,10 +46,8 @@ public final class RelayNetwork implements AutoCloseable {
     private final BooleanSupplier knowsCluster;
     private final Function<Endpoint, String> memberIdAt;
     private final EventLoopGroup loop = Sockets.loops(1, "relay-out");
-    private final Bootstrap bootstrap = Sockets.client().group(loop);
-    private final Map<Endpoint, Attempt> attempts = new HashMap<>();
 
-    /** When each peer was last heard on its link. Any thread may read it. */
+    /** When each peer was last heard on its shared link. Any thread may read it. */
     private final Map<Endpoint, Long> heardNanos = new ConcurrentHashMap<>();
 
     /** When each peer's link was last seen open, by {@link System#nanoTime}. */
@@ -75,9 +72,17 @@ public final class RelayNetwork implements AutoCloseable {
     /** Starts to accept links on the server, and to open them to the other members. */
     public void start(NettyRpcServer server) {
         server.acceptRelays(this);
-        Future<?> _ =
-                loop.scheduleWithFixedDelay(
-                        this::connectMembers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+        dialOn(loop);
+    }
+
+    /**
+     * Keeps a link to each other member on this single event loop, until it stops. The callers of a
+     * gateway that runs there then get their responses without another thread's wake-up.
+     */
+    public void dialOn(EventLoopGroup dialer) {
+        Map<Endpoint, Attempt> attempts = new HashMap<>();
+        dialer.scheduleWithFixedDelay(
+                () -> connectMembers(dialer, attempts), 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns when the member last answered on its link. For use by any thread. */
@@ -104,7 +109,7 @@ public final class RelayNetwork implements AutoCloseable {
         return Optional.ofNullable(settings.introductions().checkCaller(introduction));
     }
 
-    private void connectMembers() {
+    private void connectMembers(EventLoopGroup dialer, Map<Endpoint, Attempt> attempts) {
         List<Endpoint> members = settings.peers().get();
         attempts.forEach(
                 (peer, attempt) -> {
@@ -125,7 +130,7 @@ public final class RelayNetwork implements AutoCloseable {
                             || answeredNanos.get() - last.openNanos() > 0
                             || wasJustHeard(peer))) {
                 // Each attempt needs a new answer, so that a peer that is down is not dialed.
-                attempts.put(peer, new Attempt(connect(peer), System.nanoTime()));
+                attempts.put(peer, new Attempt(connect(dialer, peer), System.nanoTime()));
             }
         }
     }
@@ -135,7 +140,7 @@ public final class RelayNetwork implements AutoCloseable {
         return nanos != null && System.nanoTime() - nanos < JUST_HEARD_NANOS;
     }
 
-    private Channel connect(Endpoint peer) {
+    private Channel connect(EventLoopGroup dialer, Endpoint peer) {
         Initializer handlers =
                 new Initializer(
                         channel -> {
@@ -145,7 +150,11 @@ public final class RelayNetwork implements AutoCloseable {
                                     RaftMessage.Direction.RESPONSE,
                                     new Handshake(peer, channel));
                         });
-        return bootstrap.clone().handler(handlers).connect(peer.getIp(), peer.getPort()).channel();
+        return Sockets.client()
+                .group(dialer)
+                .handler(handlers)
+                .connect(peer.getIp(), peer.getPort())
+                .channel();
     }
 
     @Override
@@ -192,8 +201,11 @@ public final class RelayNetwork implements AutoCloseable {
                 RelayConnection wire =
                         new RelayConnection(ctx.channel(), writer, RaftMessage.RELAY_REQUEST);
                 ctx.pipeline().replace(this, null, wire);
-                wire.whenHeard(() -> heardNanos.put(peer, System.nanoTime()));
-                wire.serve(same -> host.dialed(memberIdAt.apply(peer), wire));
+                boolean isShared = loop.next().inEventLoop();
+                if (isShared) {
+                    wire.whenHeard(() -> heardNanos.put(peer, System.nanoTime()));
+                }
+                wire.serve(same -> host.dialed(memberIdAt.apply(peer), wire, isShared));
             } else {
                 LOG.debug(
                         "No relay link to {}: {}", peer, IntroductionText.refusalIn(answer.body()));

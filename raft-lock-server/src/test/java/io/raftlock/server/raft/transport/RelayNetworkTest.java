@@ -115,7 +115,7 @@ class RelayNetworkTest {
         }
 
         @Override
-        public RelayWire.Listener dialed(String memberId, RelayWire wire) {
+        public RelayWire.Listener dialed(String memberId, RelayWire wire, boolean isShared) {
             LinkEnd end = new LinkEnd(wire);
             dialed.add(end);
             return end;
