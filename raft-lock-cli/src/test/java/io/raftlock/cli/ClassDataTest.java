@@ -61,6 +61,14 @@ class ClassDataTest {
     }
 
     @Test
+    void theArchiveHasTheModelOfPicocliAlthoughItsClassFilesAreOld() {
+        String script =
+                "source_of; grep -F ' picocli.CommandLine$Model$CommandSpec ' loaded | grep -o 'shared objects'";
+        assertThat(installed.run(WITH_COPY + script))
+                .isEqualTo("no locks\nshared objects\nshared objects");
+    }
+
+    @Test
     void aDamagedArchiveOnlyMakesItSlower() {
         String damage =
                 """

@@ -42,7 +42,11 @@ record Installation(Path root, String endpoints) {
         List<String> jars = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             Path source = Path.of(entry).toAbsolutePath();
-            if (Files.isRegularFile(source)) {
+            if (source.getFileName().toString().startsWith("picocli-")) {
+                // A class-data archive leaves out the jars that a manifest names by absolute path.
+                Files.copy(source, root.resolve("lib/picocli.jar"));
+                jars.add("lib/picocli.jar");
+            } else if (Files.isRegularFile(source)) {
                 jars.add(source.toUri().getRawPath());
             } else if (source.endsWith("classes")) {
                 String name = "lib/" + jars.size() + ".jar";
