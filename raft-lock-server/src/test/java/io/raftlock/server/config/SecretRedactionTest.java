@@ -20,7 +20,7 @@ class SecretRedactionTest {
                     admin-secret: “swordfish”  | found typographic quotes
                     admin-secret: my$swordfish | found a dollar sign
                     admin-secret: "swordfish   | line 2, column 15
-                    admin-secret: @swordfish   | line 2, column 15
+                    admin-secret: @swordfish   | put such a value in quotes
                     admin-secret swordfish     | line 2, column 1
                     ' admin-secret: swordfish' | line 2, column 14
                     """)

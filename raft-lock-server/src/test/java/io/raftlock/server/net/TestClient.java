@@ -2,6 +2,7 @@ package io.raftlock.server.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.raftlock.protocol.FramePipeline;
 import io.raftlock.protocol.MessageCodec;
@@ -38,6 +39,8 @@ final class TestClient {
         this.frontEnd = frontEnd;
         channel = new EmbeddedChannel();
         channel.freezeTime();
+        // In the place of the port's TLS handler, which the meter follows.
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter());
         FramePipeline.addServerHandlers(channel.pipeline());
         channel.pipeline()
                 .addLast(
