@@ -79,8 +79,9 @@ final class OptionsCodec {
             }
         }
         if (!extras.isEmpty()) {
-            out.writeByte(extras.values().size());
-            for (ExtraTerm term : extras.values().keySet()) {
+            List<ExtraTerm> set = extras.options();
+            out.writeByte(set.size());
+            for (ExtraTerm term : set) {
                 out.writeByte(term.field());
                 out.writeLong(extras.get(term));
             }
