@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads a backup from a file, a pipe or the standard input. */
@@ -45,7 +46,13 @@ final class BackupInput {
             throw new CommandException(
                     ExitCode.CANNOT_START,
                     "%s cannot be read (%s): specify a file written by \"raft-lock backup\""
-                            .formatted(nameOf(file), failure));
+                            .formatted(
+                                    nameOf(file),
+                                    failure instanceof NoSuchFileException
+                                            ? "it does not exist"
+                                            : Files.isDirectory(file)
+                                                    ? "it is a directory"
+                                                    : failure));
         }
     }
 

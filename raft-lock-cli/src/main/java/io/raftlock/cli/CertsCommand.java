@@ -207,6 +207,11 @@ final class CertsCommand implements Callable<Integer> {
      * of the umask. Keys are protected by their own permissions.
      */
     private static void createDirectory(Path directory) throws IOException {
+        if (Files.isRegularFile(directory)) {
+            throw new CommandException(
+                    ExitCode.CANNOT_START,
+                    "%s is a file: give --out a directory".formatted(directory));
+        }
         if (!Files.isDirectory(directory)) {
             createDirectory(Objects.requireNonNull(directory.getParent()));
             FileOwner parentOwner = FileOwner.of(directory);

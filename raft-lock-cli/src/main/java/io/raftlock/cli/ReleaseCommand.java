@@ -146,16 +146,18 @@ final class ReleaseCommand extends LeaderCommand {
             return ExitCode.OK;
         }
         // Release by token, so that a retried request cannot affect the next holder.
+        boolean hasFoundHold = false;
         for (long holdToken : tokens(holds)) {
-            release(
-                    leader,
-                    new Request.ForceRelease(
-                            secret,
-                            initialView.lock().name(),
-                            holdToken,
-                            graceMillis,
-                            checkedReason),
-                    holds);
+            hasFoundHold |=
+                    release(
+                            leader,
+                            new Request.ForceRelease(
+                                    secret,
+                                    initialView.lock().name(),
+                                    holdToken,
+                                    graceMillis,
+                                    checkedReason),
+                            holds);
         }
         ReleaseStatus finalStatus =
                 awaitRelease(
@@ -171,6 +173,10 @@ final class ReleaseCommand extends LeaderCommand {
                     finalStatus.view(),
                     "released the oldest holds; repeat this for the others");
             return ExitCode.NOT_FINISHED;
+        }
+        if (!hasFoundHold && finalStatus.isReleased()) {
+            print("unchanged", List.of(), finalStatus.view(), "the hold had already ended");
+            return ExitCode.OK;
         }
         return report(holds, finalStatus);
     }
@@ -225,9 +231,7 @@ final class ReleaseCommand extends LeaderCommand {
             LeaderCalls leader, Request.ForceRelease request, long deadlineMillis)
             throws InterruptedException {
         if (token != null || session == null) {
-            Response answer = ask(leader, request, session);
-            expectDoneOrNotHolder(answer);
-            return answer instanceof Response.Done;
+            return expectDoneOrNotHolder(ask(leader, request, session));
         }
         Response answer = leader.ask(new Request.ListLocksOfSession(request.secret(), session));
         return LeaderCalls.expect(answer, Response.Waits.class).locks().stream()
@@ -307,8 +311,8 @@ final class ReleaseCommand extends LeaderCommand {
         return ExitCode.OK;
     }
 
-    /** Ends the holds that have the request's token. */
-    private void release(LeaderCalls leader, Request.ForceRelease request, List<Hold> holds)
+    /** Ends the holds that have the request's token, and returns whether there were any. */
+    private boolean release(LeaderCalls leader, Request.ForceRelease request, List<Hold> holds)
             throws InterruptedException {
         if (session == null) {
             // The cluster refuses a release without a session if several holds share the token.
@@ -317,21 +321,24 @@ final class ReleaseCommand extends LeaderCommand {
                     holds.stream().noneMatch(Hold::isReservation)
                             && LeaderCalls.isRefused(answer, ErrorCode.CHANGE_REFUSED);
             if (token != null || !isShared) {
-                expectDoneOrNotHolder(answer);
-                return;
+                return expectDoneOrNotHolder(answer);
             }
         }
+        boolean hasFoundHold = false;
         for (Hold hold : holds) {
             if (hold.token() == request.token()) {
-                expectDoneOrNotHolder(ask(leader, request, hold.session()));
+                hasFoundHold |= expectDoneOrNotHolder(ask(leader, request, hold.session()));
             }
         }
+        return hasFoundHold;
     }
 
-    private static void expectDoneOrNotHolder(Response answer) {
+    /** Returns whether the release has found its hold. */
+    private static boolean expectDoneOrNotHolder(Response answer) {
         if (!LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
             LeaderCalls.expect(answer, Response.Done.class);
         }
+        return answer instanceof Response.Done;
     }
 
     /** Returns the holds to end. */

@@ -67,4 +67,12 @@ class CertsCommandTest {
         assertThat(program.err()).contains(message);
         assertThat(out).doesNotExist();
     }
+
+    @Test
+    void aFileInPlaceOfTheDirectoryIsNamed() throws IOException {
+        Path out = Files.createFile(folder.resolve("tls"));
+        assertThat(program.run("certs", "--out", out.toString(), "--client", "billing"))
+                .isEqualTo(2);
+        assertThat(program.err()).contains("tls is a file: give --out a directory");
+    }
 }

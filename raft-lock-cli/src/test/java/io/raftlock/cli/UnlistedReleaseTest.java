@@ -95,6 +95,32 @@ class UnlistedReleaseTest {
     }
 
     @Test
+    void aHoldThatEndsBeforeTheRequestArrivesIsNotCalledReleased() throws IOException {
+        Response listed =
+                new Response.LockDetails(
+                        LockMode.Kind.MUTEX, 1, 1_000, List.of(LISTED), 1, List.of(), 0);
+        second.set(EXPIRED_AT_SECOND);
+        try (ScriptedNode leader =
+                new ScriptedNode(
+                        request ->
+                                Optional.of(
+                                        request instanceof Request.InspectLock
+                                                ? (releases.get() == 0
+                                                        ? listed
+                                                        : new Response.LockFree())
+                                                : request instanceof Request.ListStored
+                                                        ? new Response.Stored(0, List.of(), "")
+                                                        : answer(request)))) {
+            assertThat(
+                            program.with("RAFT_LOCK_ENDPOINTS", leader.address())
+                                    .run("release", "crowded", "--force"))
+                    .as(program::err)
+                    .isZero();
+        }
+        assertThat(program.out()).startsWith("the hold had already ended");
+    }
+
+    @Test
     void theTokenZeroReleasesNothing() throws IOException {
         assertThat(release("--token 0")).as(program::err).isZero();
 
