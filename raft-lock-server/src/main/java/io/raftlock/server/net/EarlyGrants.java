@@ -1,11 +1,9 @@
 package io.raftlock.server.net;
 
-import java.util.TreeMap;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
-import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockStateMachine;
@@ -20,6 +18,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -98,9 +97,7 @@ final class EarlyGrants {
                         doubtEndNanos = clock.nanos() + PATIENCE_NANOS;
                         chains.computeIfAbsent(release.name(), _ -> new Chain())
                                 .releases
-                                .put(
-                                        claim,
-                                        new Received(release, clock.nanos(), true));
+                                .put(claim, new Received(release, clock.nanos(), true));
                     }
                     return claim;
                 });
@@ -132,8 +129,7 @@ final class EarlyGrants {
 
     /** Queues the grant during the read, so that it precedes any later news of its hold. */
     private @Nullable ClientConnection announce(Tickets tickets, LockName name, Chain chain) {
-        Claim next =
-                tickets.nextHolder(name, chain.releases::containsKey);
+        Claim next = tickets.nextHolder(name, chain.releases::containsKey);
         if (next == null || next.ticket() <= chain.lastAnnounced || suspensions.get() > 0) {
             return null;
         }

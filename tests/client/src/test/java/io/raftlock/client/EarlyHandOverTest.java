@@ -84,16 +84,20 @@ class EarlyHandOverTest extends SimulatedClient {
     }
 
     @Test
-    void theOwnersNextWaitFollowsTheCommittedGrantButItsTriesDoNot() {
+    void theOwnerTakesAFreeLockAtOnceButQueuesOnlyAfterTheCommittedGrant() {
+        server.strangerLocks("inner");
         grantEarly();
         CompletableFuture<LockGrant> nested = client.lock("inner").acquireAsync(OWNED);
-        CompletableFuture<?> tried = client.lock("other").tryAcquireAsync(Duration.ZERO, OWNED);
+        CompletableFuture<LockGrant> free = client.lock("other").acquireAsync(OWNED);
         loop.advance(PERIOD);
-        assertThat(tried).isCompleted();
-        assertThat(nested).isNotDone();
+        assertThat(free).isCompleted();
+        assertThat(server.waiters("inner")).isZero();
 
         server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP.multipliedBy(2));
+        assertThat(server.waiters("inner")).isEqualTo(1);
+        server.strangerUnlocks("inner");
+        loop.advance(ROUND_TRIP);
         assertThat(nested).isCompleted();
     }
 

@@ -251,7 +251,8 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Whether the acquire is first sent without queueing, although its caller is willing to wait.
      * This is done while the owner is still releasing another lock, because the cluster could
-     * detect a false deadlock if the owner waited while it still appeared to hold that lock.
+     * detect a false deadlock if the owner waited while it still appeared to hold that lock. It is
+     * also done while the owner has a provisional hold.
      */
     public boolean triesFirst() {
         return triesFirst;

@@ -2,6 +2,8 @@ package io.raftlock.client.internal.session;
 
 import io.raftlock.client.internal.hold.Hold;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -54,12 +56,21 @@ final class ProvisionalHolds {
 
     /** Puts the step off if the owner has a provisional hold, and returns whether it did. */
     boolean deferForOwner(long owner, Runnable step) {
+        Provisional provisional = of(owner);
+        return provisional != null && provisional.deferred().add(step);
+    }
+
+    boolean has(long owner) {
+        return of(owner) != null;
+    }
+
+    private @Nullable Provisional of(long owner) {
         for (Provisional provisional : holds.values()) {
             if (provisional.owner() == owner) {
-                return provisional.deferred().add(step);
+                return provisional;
             }
         }
-        return false;
+        return null;
     }
 
     /** Called when the hold is known to be in the log, or has ended. */

@@ -111,7 +111,9 @@ final class SessionAcquires {
         // Until the release is applied, the cluster sees the owner as holding the other lock. If
         // the owner queued now, the cluster could detect a false deadlock and refuse another
         // client's acquire to resolve it.
-        boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry();
+        // An owner with a provisional hold must not queue either, but may take a free lock.
+        boolean triesWithoutQueueing =
+                !call.isTry() && (releasesAnotherLock || holds.provisional().has(call.owner()));
         call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
         send(call);
     }
@@ -119,17 +121,11 @@ final class SessionAcquires {
     /** The cluster would miss a deadlock through a hold that it still takes for a wait. */
     private void send(AcquireCall call) {
         if (!call.isTry()
-                && holds.provisional()
-                        .deferForOwner(call.owner(), () -> sendAfterProvisionalHold(call))) {
+                && !call.triesFirst()
+                && holds.provisional().deferForOwner(call.owner(), () -> sendDelayed(call))) {
             delayedCalls.add(call);
         } else {
             sender.submit(call);
-        }
-    }
-
-    private void sendAfterProvisionalHold(AcquireCall call) {
-        if (delayedCalls.remove(call)) {
-            pipelineWithReleases(call);
         }
     }
 
