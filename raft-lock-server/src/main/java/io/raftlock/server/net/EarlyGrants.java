@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,7 +58,7 @@ final class EarlyGrants {
 
     /** The received releases of one lock, and the last ticket that was announced. */
     private static final class Chain {
-        final Map<Claim, Received> releases = new TreeMap<>(Claim.ORDER);
+        final SortedMap<Claim, Received> releases = new TreeMap<>(Claim.ORDER);
         long lastAnnounced;
     }
 
