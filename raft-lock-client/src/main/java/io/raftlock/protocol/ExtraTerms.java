@@ -34,6 +34,9 @@ public final class ExtraTerms {
     }
 
     public ExtraTerms with(ExtraTerm option, long value) {
+        if (option == ExtraTerm.EARLY_HAND_OVER && value == NO_TICKET && isEmpty()) {
+            return MARKED;
+        }
         ExtraTerms copy = copyWith(option, value);
         return copy.isEmpty() ? NONE : copy.equals(MARKED) ? MARKED : copy;
     }
@@ -62,8 +65,10 @@ public final class ExtraTerms {
     /** Returns the first log format that supports all these options; 0 if there are none. */
     public int format() {
         int format = 0;
-        for (ExtraTerm option : options()) {
-            format = Math.max(format, option.format());
+        for (int index = 0; index < values.length; index++) {
+            if (values[index] != 0) {
+                format = Math.max(format, ExtraTerm.ALL.get(index).format());
+            }
         }
         return format;
     }
