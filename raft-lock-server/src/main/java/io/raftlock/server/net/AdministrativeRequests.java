@@ -52,7 +52,6 @@ final class AdministrativeRequests {
     private final CommonFormat format;
     private final ClientQuotas quotas;
     private final Answers answers;
-    private final EarlyGrants earlyGrants;
 
     AdministrativeRequests(
             Administration administration,
@@ -60,15 +59,13 @@ final class AdministrativeRequests {
             ReplicatedLog log,
             CommonFormat format,
             ClientQuotas quotas,
-            Answers answers,
-            EarlyGrants earlyGrants) {
+            Answers answers) {
         this.quotas = quotas;
         this.administration = administration;
         this.permissions = permissions;
         this.log = log;
         this.format = format;
         this.answers = answers;
-        this.earlyGrants = earlyGrants;
     }
 
     /** Serves a request that needs the right to administer the cluster. */
@@ -203,11 +200,9 @@ final class AdministrativeRequests {
             if (!checkCanPropose(command)) {
                 return;
             }
-            earlyGrants.suspend();
             log.propose(
                     command,
                     verdict -> {
-                        earlyGrants.resume();
                         if (verdict instanceof Verdict.Done done
                                 && done.outcome() instanceof Outcome.Overtaken) {
                             // Another request has made the same change.

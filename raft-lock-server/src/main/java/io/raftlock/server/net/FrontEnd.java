@@ -232,7 +232,6 @@ public final class FrontEnd {
      */
     void leaderStarted(long term) {
         uncollected.leaderStarted(term);
-        router.locks().earlyGrants().leaderStarted();
         announceTerm(term);
     }
 

@@ -31,7 +31,6 @@ final class Inspections {
     private final Administration administration;
     private final Answers answers;
     private final AcquireTimes acquireTimes;
-    private final EarlyGrants earlyGrants;
     private volatile LongConsumer listReadObserver = nanos -> {};
     private volatile HistorySource history = HistorySource.NONE;
 
@@ -41,14 +40,13 @@ final class Inspections {
             Permissions permissions,
             Administration administration,
             Answers answers,
-            LockRequests locks) {
+            AcquireTimes acquireTimes) {
         this.log = log;
         this.clock = clock;
         this.permissions = permissions;
         this.administration = administration;
         this.answers = answers;
-        acquireTimes = locks.times();
-        earlyGrants = locks.earlyGrants();
+        this.acquireTimes = acquireTimes;
         reads = new ConfirmedReads(log, answers);
     }
 
@@ -85,21 +83,8 @@ final class Inspections {
                     answer.run();
                     return null;
                 };
-        Runnable submit =
-                () -> {
-                    if (!reads.submit(new ConfirmedReads.Read(connection, frame.callId(), read))) {
-                        connection.send(frame.callId(), TOO_MANY);
-                    }
-                };
-        switch (frame.request()) {
-            case Request.DescribeCaller _ -> submit.run();
-            case Request.Describe query ->
-                    earlyGrants.afterReleases(connection, query.name(), submit);
-            case Request.DescribeLock query ->
-                    earlyGrants.afterReleases(connection, query.name(), submit);
-            case Request.InspectLock query ->
-                    earlyGrants.afterReleases(connection, query.name(), submit);
-            case Request _ -> earlyGrants.afterReleases(connection, null, submit);
+        if (!reads.submit(new ConfirmedReads.Read(connection, frame.callId(), read))) {
+            connection.send(frame.callId(), TOO_MANY);
         }
     }
 
@@ -218,11 +203,7 @@ final class Inspections {
         private Response describe(LockName lock, Function<LockDescription, Response> description) {
             Response refusal = refusalIfDenied(lock);
             return refusal == null
-                    ? log.read(
-                            state ->
-                                    description.apply(
-                                            new LockDescription(
-                                                    state, earlyGrants.isInDoubt(state, lock))))
+                    ? log.read(state -> description.apply(new LockDescription(state)))
                     : refusal;
         }
     }

@@ -15,11 +15,7 @@ final class LockDescription {
 
     private final LockStateMachine state;
 
-    /** See {@link EarlyGrants#isInDoubt}. */
-    private final boolean isInDoubt;
-
-    LockDescription(LockStateMachine state, boolean isInDoubt) {
-        this.isInDoubt = isInDoubt;
+    LockDescription(LockStateMachine state) {
         this.state = state;
     }
 
@@ -34,8 +30,7 @@ final class LockDescription {
                                         state.client(hold.claim().session()),
                                         hold.claim().lock().metadata(),
                                         state.waiterCount(name),
-                                        hold.lastToken(),
-                                        isInDoubt))
+                                        hold.lastToken()))
                 .orElseGet(Response.LockFree::new);
     }
 
@@ -58,8 +53,7 @@ final class LockDescription {
                                         Page.truncate(lock.holders()),
                                         lock.holderCount(),
                                         Page.truncate(lock.waiters()),
-                                        lock.waiterCount(),
-                                        isInDoubt))
+                                        lock.waiterCount()))
                 .orElseGet(Response.LockFree::new);
     }
 }

@@ -20,22 +20,12 @@ final class Holds {
     /** Returns a hold that was granted in the previous entry. */
     static HoldRecord hold(
             long index, String name, long beganMillis, long endedMillis, Outcome outcome) {
-        return hold(index, position(index - 1), name, beganMillis, endedMillis, outcome);
-    }
-
-    static HoldRecord hold(
-            long index,
-            long token,
-            String name,
-            long beganMillis,
-            long endedMillis,
-            Outcome outcome) {
         return new HoldRecord(
                 new HoldRecord.Id(position(index), 0),
                 new LockName(name),
                 HoldRecord.Kind.MUTEX,
-                token,
-                token,
+                position(index - 1),
+                position(index - 1),
                 new SessionId(index),
                 new ClientMetadata("job", "host", 1),
                 "",

@@ -75,11 +75,11 @@ public final class Descriptions {
     }
 
     /** Returns the token's status, judged by the lock's oldest holder. */
-    public static TokenStatus status(FencingToken token, Response.LockHeld oldestHolder) {
-        if (token.value() < oldestHolder.token()) {
+    public static TokenStatus status(FencingToken token, Optional<LockInfo> oldestHolder) {
+        if (oldestHolder.isEmpty() || token.compareTo(oldestHolder.get().token()) < 0) {
             return TokenStatus.STALE;
         }
-        return token.value() <= oldestHolder.lastToken() && !oldestHolder.isInDoubt()
+        return token.compareTo(oldestHolder.get().lastToken()) <= 0
                 ? TokenStatus.CURRENT
                 : TokenStatus.UNKNOWN;
     }

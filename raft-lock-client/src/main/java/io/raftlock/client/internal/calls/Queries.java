@@ -35,10 +35,7 @@ public final class Queries {
 
     /** Asks whether the lock is held by the grant with this token. */
     public TokenStatus validate(LockName name, FencingToken token) {
-        TokenStatus status =
-                inspect(name, new Request.Describe(name), Response.LockHeld.class)
-                        .map(oldest -> Descriptions.status(token, oldest))
-                        .orElse(TokenStatus.STALE);
+        TokenStatus status = Descriptions.status(token, describe(name));
         if (status != TokenStatus.UNKNOWN) {
             return status;
         }

@@ -162,11 +162,6 @@ public final class LeaderLink {
         return used != null;
     }
 
-    /** Returns the term of the leader that the used connection leads to, or 0. */
-    public long term() {
-        return used == null ? 0 : used.offer().term();
-    }
-
     /** Whether the used connection has proved to reach the leader, and is not silent. */
     public boolean hasLeader() {
         return used != null && isConfirmed && !isStalled;
@@ -446,9 +441,7 @@ public final class LeaderLink {
         @Override
         public void pushed(NodeConnection connection, Response response) {
             // A grant on a former connection may have ended since. Keep-alives fetch it if not.
-            if (connection == used
-                    || !(response instanceof Response.Granted
-                            || response instanceof Response.GrantedEarly)) {
+            if (connection == used || !(response instanceof Response.Granted)) {
                 owner.pushed(response);
             }
         }
