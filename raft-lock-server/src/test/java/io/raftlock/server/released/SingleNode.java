@@ -24,6 +24,8 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -100,19 +102,20 @@ final class SingleNode implements AutoCloseable {
 
     private String endedHolds() {
         HistoryQuery all = new HistoryQuery("", true, 0, 0, "", 0, false);
-        Request request = new Request.ReadHistory("", all, HoldRecord.Id.OPEN, 100, true);
-        return ((Response.History) await(history.ask(request, name -> true)))
-                .holds().stream()
-                        .filter(hold -> hold.endedMillis() != 0)
-                        .map(
-                                hold ->
-                                        hold.name().value()
-                                                + ":"
-                                                + hold.token()
-                                                + ":"
-                                                + hold.outcome())
-                        .sorted()
-                        .collect(joining(" "));
+        List<HoldRecord> holds = new ArrayList<>();
+        HoldRecord.Id cursor = HoldRecord.Id.OPEN;
+        // A page also ends when its time is up.
+        for (int pages = 0; pages < 100 && !cursor.equals(HoldRecord.Id.START); pages++) {
+            Request request = new Request.ReadHistory("", all, cursor, 100, true);
+            Response.History page = (Response.History) await(history.ask(request, name -> true));
+            holds.addAll(page.holds());
+            cursor = page.cursor();
+        }
+        return holds.stream()
+                .filter(hold -> hold.endedMillis() != 0)
+                .map(hold -> hold.name().value() + ":" + hold.token() + ":" + hold.outcome())
+                .sorted()
+                .collect(joining(" "));
     }
 
     private static <T> T await(CompletableFuture<T> future) {
