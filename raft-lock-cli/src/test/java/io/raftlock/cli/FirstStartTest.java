@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** How a cluster begins, and what happens if several have begun under one name. */
 class FirstStartTest {
@@ -78,6 +80,15 @@ class FirstStartTest {
         node.start();
     }
 
+    private void addToN1(Machine node) {
+        CapturedProgram shell = n1.shell();
+        int exitCode =
+                shell.run("members", "add", node.id, "--raft", node.raft, "--client", node.client);
+
+        assertThat(exitCode).as(shell.err()).isZero();
+        assertThat(node.cluster()).isEqualTo(n1.cluster());
+    }
+
     @Test
     void aPermissionIsGoodForOneCluster() {
         assertThat(n1.run("bootstrap")).isZero();
@@ -122,9 +133,23 @@ class FirstStartTest {
         n2.start();
         n1.start();
         awaitHealth(n1);
-        assertThat(n1.run("members", "add", "n2", "--raft", n2.raft, "--client", n2.client))
-                .isZero();
-        assertThat(n2.cluster()).isEqualTo(n1.cluster());
+        addToN1(n2);
+    }
+
+    @Test
+    void aNodeThatIsStillLookingForItsClusterCanBeAdded() throws IOException {
+        CompletableFuture<Boolean> search = new CompletableFuture<>();
+        n2.nextSearch = search;
+        try {
+            n2.start();
+            beginAlone(n1);
+            Await.until(
+                    "the members are stored", Patience.LONG, () -> n1.run("members", "list") == 0);
+        } finally {
+            search.completeOnTimeout(true, 1, TimeUnit.SECONDS);
+        }
+
+        addToN1(n2);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -92,6 +93,11 @@ final class Machines implements AutoCloseable {
         /** Why the node last refused to start or ended by itself; empty if it did not. */
         volatile String lastWords = "";
 
+        /**
+         * While it waits for others, the node looks for them again only once this has completed.
+         */
+        volatile CompletableFuture<?> nextSearch = CompletableFuture.completedFuture(null);
+
         /** Lives for as long as the node's process would. */
         private volatile Thread process;
 
@@ -156,6 +162,7 @@ final class Machines implements AutoCloseable {
         @Override
         public void waiting() {
             isWaiting = true;
+            nextSearch.join();
             if (mustEnd) {
                 throw new IllegalStateException(id + " was stopped while it waited");
             }

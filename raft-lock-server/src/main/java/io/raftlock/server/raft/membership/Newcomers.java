@@ -5,11 +5,13 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.Member;
+import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -17,6 +19,11 @@ import java.util.Map;
  * #close}. Owned by the {@link MembershipChanger} thread, which may block here for a response.
  */
 final class Newcomers implements AutoCloseable {
+    /**
+     * A node that has just started, or has started before the members, is still looking for them.
+     */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
+
     private final GroupSettings settings;
     private final MemberRegistry registry;
     private @Nullable Inquiry inquiry;
@@ -37,6 +44,7 @@ final class Newcomers implements AutoCloseable {
 
     /** Checks whether the node can be added to a cluster with this log format. */
     Check check(MemberAddresses member, int format) {
+        Polling.until(() -> !isSearching(member), Polling.deadlineIn(SEARCH_TIMEOUT));
         Answer answer = ask(member.id(), member.raft());
         Introduction introduction = answer.introduction();
         if (introduction == null) {
@@ -84,6 +92,11 @@ final class Newcomers implements AutoCloseable {
         return new Check(
                 formatObstacle(member.id(), member.raft(), format),
                 introduction.enrollment().disk());
+    }
+
+    private boolean isSearching(MemberAddresses member) {
+        Introduction introduction = ask(member.id(), member.raft()).introduction();
+        return introduction != null && introduction.enrollment().state() == State.EMPTY;
     }
 
     /**
