@@ -205,9 +205,8 @@ final class LeaderCalls implements AutoCloseable {
         /** A paused node may use up a whole --timeout, which must leave time for the others. */
         private final long deadlineNanos =
                 System.nanoTime()
-                        + searchTimeout
-                                .plus(calls.limit(Duration.ZERO).multipliedBy(nodes.size() / 2))
-                                .toNanos();
+                        + searchTimeout.toNanos()
+                        + calls.limit(Duration.ZERO).toNanos() * (nodes.size() / 2);
 
         private boolean isInFlight;
 

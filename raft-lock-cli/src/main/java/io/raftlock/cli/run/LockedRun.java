@@ -116,6 +116,6 @@ public record LockedRun(
      * may remain that the job would be terminated at once.
      */
     private boolean needsRenewal(LockGrant grant) {
-        return grant.isHeld() && grant.remaining().compareTo(ttl.dividedBy(2)) < 0;
+        return grant.isHeld() && grant.remaining().toNanos() < ttl.toNanos() / 2;
     }
 }

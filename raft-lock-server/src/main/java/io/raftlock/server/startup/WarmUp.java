@@ -7,9 +7,11 @@ import io.raftlock.thread.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.lang.invoke.MethodHandles;
+import java.math.BigDecimal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Prepares the JVM for a first election, so that the new leader serves sooner. */
+/** Prepares the JVM for a first change of leader, so that the new one serves sooner. */
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final AtomicBoolean STARTED = new AtomicBoolean();
@@ -28,6 +30,8 @@ public final class WarmUp {
         try {
             Engine.warmUp();
             LeaderWarmUp.run();
+            // This takes 20 ms of CPU time, which even dividing a Duration would otherwise pay.
+            MethodHandles.lookup().ensureInitialized(BigDecimal.class);
             ClassPreloader.load();
         } catch (Exception | LinkageError failure) {
             LOG.debug("The warm-up failed, so the first election will take longer", failure);
