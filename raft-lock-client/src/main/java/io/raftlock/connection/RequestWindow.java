@@ -14,8 +14,13 @@ import java.util.function.LongConsumer;
  */
 public final class RequestWindow {
 
-    /** Enough for thousands of ordinary requests, which therefore never wait. */
-    public static final int MIN_BYTES = 256 << 10;
+    /**
+     * A client's minimum: enough for thousands of ordinary requests, which therefore never wait.
+     */
+    public static final int CLIENT_BYTES = 256 << 10;
+
+    /** A gateway's minimum. Its one thread also handles the responses of all its other callers. */
+    public static final int GATEWAY_BYTES = 32 << 10;
 
     /** A short burst says little about a path, so the window grows by at most this factor. */
     private static final int MAX_GROWTH = 4;
@@ -23,17 +28,21 @@ public final class RequestWindow {
     /** A request without its names and values. */
     private static final int REQUEST_BYTES = 32;
 
+    private final long minBytes;
     private final long horizonNanos;
     private long sentBytes;
     private long answeredBytes;
-    private long limitBytes = MIN_BYTES;
+    private long limitBytes;
 
     /**
      * Creates the window of a new connection.
      *
+     * @param minBytes the size at which the window starts, and below which it does not shrink
      * @param horizonNanos how long the requests in flight may delay a keep-alive
      */
-    public RequestWindow(long horizonNanos) {
+    public RequestWindow(long minBytes, long horizonNanos) {
+        this.minBytes = minBytes;
+        limitBytes = minBytes;
         this.horizonNanos = horizonNanos;
     }
 
@@ -50,7 +59,7 @@ public final class RequestWindow {
         return nowNanos -> {
             answeredBytes += bytes;
             double growth = Math.min(MAX_GROWTH, horizonNanos / (nowNanos - sentNanos + 1.0));
-            limitBytes = Math.max(MIN_BYTES, (long) ((answeredBytes - answeredBefore) * growth));
+            limitBytes = Math.max(minBytes, (long) ((answeredBytes - answeredBefore) * growth));
         };
     }
 

@@ -31,7 +31,7 @@ class RequestWindowTest {
     /** Keeps a path full for 20 s, and returns each request's wait in nanoseconds. */
     private static List<Long> waits(long kibPerSecond, long roundTripNanos) {
         record InFlight(long sentNanos, long answerNanos, LongConsumer inWindow) {}
-        RequestWindow window = new RequestWindow(SECOND);
+        RequestWindow window = new RequestWindow(RequestWindow.CLIENT_BYTES, SECOND);
         Queue<InFlight> path = new ArrayDeque<>();
         List<Long> waits = new ArrayList<>();
         long freeNanos = 0;

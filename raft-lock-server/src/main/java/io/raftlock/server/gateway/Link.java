@@ -233,7 +233,8 @@ public abstract class Link {
     private final class Way {
         private final GatewayPlatform.Connection connection =
                 platform.connect(caller, this::received, this::end);
-        private final RequestWindow window = new RequestWindow(WINDOW_HORIZON_NANOS);
+        private final RequestWindow window =
+                new RequestWindow(RequestWindow.GATEWAY_BYTES, WINDOW_HORIZON_NANOS);
 
         private final Conversation<Consumer<Response>> conversation = new Conversation<>();
         private Response.@Nullable Route route;

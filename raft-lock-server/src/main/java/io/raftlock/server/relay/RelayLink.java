@@ -52,7 +52,7 @@ public final class RelayLink implements RelayWire.Listener {
     static final int WINDOW_BYTES = 64 << 10;
 
     /** Both ends widen a stream's first window to what a sender has in flight at least. */
-    static final int FULL_WINDOW_BYTES = RequestWindow.MIN_BYTES;
+    static final int FULL_WINDOW_BYTES = RequestWindow.CLIENT_BYTES;
 
     /** The turn of a stream in a crowd, whose round would otherwise exceed one batch. */
     static final int SHORT_CHUNK_BYTES = 256;

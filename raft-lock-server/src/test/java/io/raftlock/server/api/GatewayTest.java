@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.raftlock.connection.RequestWindow;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
@@ -140,7 +139,7 @@ class GatewayTest {
         leader.advance(2);
 
         assertThat(keptAlive).isCompleted();
-        assertThat(received).hasSizeBetween(200, RequestWindow.MIN_BYTES / 1_000);
+        assertThat(received).hasSizeBetween(30, 35);
     }
 
     @Test

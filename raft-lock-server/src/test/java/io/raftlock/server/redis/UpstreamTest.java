@@ -3,7 +3,6 @@ package io.raftlock.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.connection.RequestWindow;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.KeyTransaction;
@@ -99,7 +98,7 @@ class UpstreamTest {
         leader.advance(2);
 
         assertThat(renewal).isCompletedWithValue(RESULT);
-        assertThat(attempts).hasSizeBetween(500, RequestWindow.MIN_BYTES / 400);
+        assertThat(attempts).hasSizeBetween(70, 80);
     }
 
     @Test

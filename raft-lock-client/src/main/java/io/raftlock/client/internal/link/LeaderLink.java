@@ -194,7 +194,9 @@ public final class LeaderLink {
 
     /** Returns a window that delays a keep-alive by at most half its period, and at most 1 s. */
     public RequestWindow newWindow() {
-        return new RequestWindow(Math.min(settings.periodNanos() / 2, TimeUnit.SECONDS.toNanos(1)));
+        return new RequestWindow(
+                RequestWindow.CLIENT_BYTES,
+                Math.min(settings.periodNanos() / 2, TimeUnit.SECONDS.toNanos(1)));
     }
 
     /** Notes a response that only a leader can give. */
