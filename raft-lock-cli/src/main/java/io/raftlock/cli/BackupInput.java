@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.io.UserFile;
 import io.raftlock.server.backup.Backup;
 import io.raftlock.server.backup.BackupException;
 
@@ -9,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads a backup from a file, a pipe or the standard input. */
@@ -44,15 +44,7 @@ final class BackupInput {
             throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
         } catch (IOException failure) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "%s cannot be read (%s): specify a file written by \"raft-lock backup\""
-                            .formatted(
-                                    nameOf(file),
-                                    failure instanceof NoSuchFileException
-                                            ? "it does not exist"
-                                            : Files.isDirectory(file)
-                                                    ? "it is a directory"
-                                                    : failure));
+                    ExitCode.CANNOT_START, nameOf(file) + " " + UserFile.problem(file, failure));
         }
     }
 

@@ -256,9 +256,9 @@ class BackupCommandsTest {
         assertThat(run("restore", file.toString(), "--config", config.toString())).isEqualTo(2);
         assertThat(program.err()).contains("notes.txt is not a raft-lock backup");
         assertThat(run("restore", folder + "/none", "--config", config.toString())).isEqualTo(2);
-        assertThat(program.err()).contains("none cannot be read (it does not exist)");
+        assertThat(program.err()).contains("none does not exist");
         assertThat(run("restore", folder.toString(), "--config", config.toString())).isEqualTo(2);
-        assertThat(program.err()).contains("cannot be read (it is a directory)");
+        assertThat(program.err()).contains("is a directory, expected a file");
         assertThat(run("recover", "--config", config.toString())).isEqualTo(2);
         assertThat(program.err()).contains("has no data to recover");
         assertThat(run("recover", "--above", "-5", "--config", config.toString())).isEqualTo(2);

@@ -2,6 +2,7 @@ package io.raftlock.io;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,21 +30,26 @@ public final class UserFile {
      * @param error turns a phrase such as "does not exist" into the exception to throw
      */
     public static byte[] read(Path file, int maxMib, Function<String, RuntimeException> error) {
-        if (Files.isDirectory(file)) {
-            throw error.apply("is a directory, expected a file");
-        }
+
         try (InputStream in = Files.newInputStream(file)) {
             byte[] contents = in.readNBytes(maxMib << 20);
             if (in.read() >= 0) {
                 throw error.apply("is larger than %d MiB: check the path".formatted(maxMib));
             }
             return contents;
-        } catch (NoSuchFileException missing) {
-            throw error.apply("does not exist");
-        } catch (IOException unreadable) {
-            throw error.apply(
-                    "cannot be read (%s): give read access to the user that runs this process, also on its directory"
-                            .formatted(unreadable.getClass().getSimpleName()));
+        } catch (IOException failure) {
+            throw error.apply(problem(file, failure));
         }
+    }
+
+    /** Returns a phrase such as "does not exist" for a failure to read the file. */
+    public static String problem(Path file, IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "does not exist";
+            case IOException _ when Files.isDirectory(file) -> "is a directory, expected a file";
+            case AccessDeniedException _ ->
+                    "cannot be read (permission denied): give read access to the user that runs this process, also on its directory";
+            default -> "cannot be read (" + failure.getMessage() + ")";
+        };
     }
 }

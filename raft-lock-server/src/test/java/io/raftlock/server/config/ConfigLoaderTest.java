@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.harness.host.SourceTree;
 import io.raftlock.io.HostPort;
+import io.raftlock.io.UserFile;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -373,7 +375,10 @@ class ConfigLoaderTest {
         assertThatThrownBy(() -> ConfigLoader.load(loop))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(loop + ": cannot be read (")
-                .hasMessageEndingWith("also on its directory");
+                .hasMessageContaining("symbolic link");
+        // Root could read any file.
+        assertThat(UserFile.problem(loop, new AccessDeniedException(loop.toString())))
+                .endsWith("also on its directory");
     }
 
     @Test
