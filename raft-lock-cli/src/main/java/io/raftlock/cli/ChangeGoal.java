@@ -1,6 +1,5 @@
 package io.raftlock.cli;
 
-import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MemberState;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response.Member;
@@ -15,23 +14,6 @@ import java.util.Optional;
  * @param initialMembers the membership when the change was requested
  */
 record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
-
-    /**
-     * Returns the member that should end up as a voter, with its intended addresses, or empty if
-     * the change only removes a member.
-     */
-    Optional<MemberAddresses> intendedVoter() {
-        if (change instanceof MembershipChange.Add add) {
-            return Optional.of(add.member());
-        }
-        if (change instanceof MembershipChange.Replace replace) {
-            MemberAddresses replacement = replace.by();
-            return Optional.of(replacement);
-        }
-        return change instanceof MembershipChange.Update update
-                ? Optional.of(update.member())
-                : Optional.empty();
-    }
 
     /** Returns the id of the member being removed, if any. */
     Optional<String> removedMember() {
@@ -55,7 +37,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
     /** Returns the action that the operator must take once the change has begun, if any. */
     Optional<String> operatorAction() {
         if (replacesDisk()) {
-            return intendedVoter()
+            return change.intendedVoter()
                     .map(member -> "start %s with an empty data directory".formatted(member.id()));
         }
         return change instanceof MembershipChange.Update update
@@ -78,7 +60,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
                 .filter(node -> !node.isWaitingToJoin())
                 .flatMap(node -> initialMembers.entryOf(node).stream())
                 .map(Member::addresses)
-                .anyMatch(member -> intendedVoter().equals(Optional.of(member)));
+                .anyMatch(member -> change.intendedVoter().equals(Optional.of(member)));
     }
 
     /**
@@ -96,19 +78,21 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
     }
 
     /**
-     * Whether {@link #intendedVoter}, if there is one, is a voter and has no other membership
-     * entry.
+     * Whether the intended voter, if there is one, is a voter and has no other membership entry.
      */
     boolean hasIntendedVoter(ReplicatedMembers members) {
-        return intendedVoter().isEmpty()
-                || members.entriesOf(intendedVoter().get().id())
-                        .equals(List.of(new Member(intendedVoter().get(), MemberState.VOTER)));
+        return change.intendedVoter().isEmpty()
+                || members.entriesOf(change.intendedVoter().get().id())
+                        .equals(
+                                List.of(
+                                        new Member(
+                                                change.intendedVoter().get(), MemberState.VOTER)));
     }
 
     /** Returns the outcome in a sentence. */
     String outcome(ReplicatedMembers members) {
         List<String> parts = new ArrayList<>();
-        intendedVoter().ifPresent(member -> parts.add(member.id() + " votes"));
+        change.intendedVoter().ifPresent(member -> parts.add(member.id() + " votes"));
         removedMember().ifPresent(id -> parts.add(id + " is not a member"));
         parts.add("the members are " + String.join(", ", members.ids()));
         return String.join("; ", parts);
@@ -118,7 +102,7 @@ record ChangeGoal(MembershipChange change, ReplicatedMembers initialMembers) {
     String whyNothingToDo() {
         return replacesDisk()
                 ? "%s is running and is a voter; to give it an empty disk, stop it first"
-                        .formatted(intendedVoter().get().id())
+                        .formatted(change.intendedVoter().get().id())
                 : outcome(initialMembers);
     }
 }

@@ -20,7 +20,8 @@ record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIn
                     .map(ClusterSplit::text)
                     .orElse("there is no leader; the change will continue when one is elected");
         }
-        return goal.intendedVoter()
+        return goal.change()
+                .intendedVoter()
                 .filter(member -> !goal.hasIntendedVoter(members.get()))
                 .map(member -> describePendingVoter(member, members.get().stateOf(member.id())))
                 .or(() -> goal.removedMember().map(id -> id + " leaves"))

@@ -1,7 +1,19 @@
 package io.raftlock.protocol;
 
+import java.util.Optional;
+
 /** A membership change requested by an operator. */
 public sealed interface MembershipChange {
+
+    /** Returns the member that should end up as a voter, unless the change only removes one. */
+    default Optional<MemberAddresses> intendedVoter() {
+        return switch (this) {
+            case Add add -> Optional.of(add.member());
+            case Replace replace -> Optional.of(replace.by());
+            case Update update -> Optional.of(update.member());
+            case Remove _ -> Optional.empty();
+        };
+    }
 
     /** A new node with an empty disk becomes a member. */
     record Add(MemberAddresses member) implements MembershipChange {}

@@ -72,17 +72,13 @@ final class AuditText {
 
     static String of(UserChange change) {
         String user = " \"" + change.name() + "\"";
-        if (change instanceof UserChange.Grant grant) {
-            return "granted" + user + " " + of(grant.right());
-        }
-        if (change instanceof UserChange.Revoke revoke) {
-            return "revoked from" + user + " " + of(revoke.right());
-        }
-        if (change instanceof UserChange.Add) {
-            return "added the user" + user;
-        }
-        return (change instanceof UserChange.Renew ? "renewed the secret of" : "removed the user")
-                + user;
+        return switch (change) {
+            case UserChange.Grant grant -> "granted" + user + " " + of(grant.right());
+            case UserChange.Revoke revoke -> "revoked from" + user + " " + of(revoke.right());
+            case UserChange.Add _ -> "added the user" + user;
+            case UserChange.Renew _ -> "renewed the secret of" + user;
+            case UserChange.Remove _ -> "removed the user" + user;
+        };
     }
 
     private static String of(Right right) {

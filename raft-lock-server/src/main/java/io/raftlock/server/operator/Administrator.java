@@ -107,16 +107,14 @@ public final class Administrator implements Administration {
 
     /** Validates the addresses in the change, and converts them to canonical form. */
     private static MembershipChange canonicalize(MembershipChange change) {
-        if (change instanceof MembershipChange.Add add) {
-            return new MembershipChange.Add(canonicalize(add.member()));
-        }
-        if (change instanceof MembershipChange.Replace replace) {
-            return new MembershipChange.Replace(replace.id(), canonicalize(replace.by()));
-        }
-        if (change instanceof MembershipChange.Update update) {
-            return new MembershipChange.Update(canonicalize(update.member()));
-        }
-        return change;
+        return switch (change) {
+            case MembershipChange.Add add -> new MembershipChange.Add(canonicalize(add.member()));
+            case MembershipChange.Replace replace ->
+                    new MembershipChange.Replace(replace.id(), canonicalize(replace.by()));
+            case MembershipChange.Update update ->
+                    new MembershipChange.Update(canonicalize(update.member()));
+            case MembershipChange.Remove _ -> change;
+        };
     }
 
     private static MemberAddresses canonicalize(MemberAddresses member) {

@@ -45,25 +45,23 @@ sealed interface ChangePlan {
      * @param aliveIds the ids of the leader and of the voters that respond to it and keep up
      */
     static ChangePlan of(Membership current, MembershipChange change, Set<String> aliveIds) {
-        if (change instanceof MembershipChange.Remove remove) {
-            return remove(current, remove.id(), aliveIds);
-        }
         if (additions(current)
-                .anyMatch(add -> add.member().addresses().equals(newMember(change)))) {
+                .anyMatch(
+                        add ->
+                                Optional.of(add.member().addresses())
+                                        .equals(change.intendedVoter()))) {
             return new Nothing();
         }
-        if (isChangeInProgress(current)) {
-            return new Refusal(
-                    "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
-                            .formatted(describe(current.steps())));
-        }
-        if (change instanceof MembershipChange.Add add) {
-            return add(current, add.member(), List.of());
-        }
-        if (change instanceof MembershipChange.Replace replace) {
-            return replace(current, replace, aliveIds);
-        }
-        return update(current, ((MembershipChange.Update) change).member(), aliveIds);
+        return switch (change) {
+            case MembershipChange.Remove remove -> remove(current, remove.id(), aliveIds);
+            case MembershipChange _ when isChangeInProgress(current) ->
+                    new Refusal(
+                            "another change is under way (%s): wait until it is done, or cancel it with \"members remove\""
+                                    .formatted(describe(current.steps())));
+            case MembershipChange.Add add -> add(current, add.member(), List.of());
+            case MembershipChange.Replace replace -> replace(current, replace, aliveIds);
+            case MembershipChange.Update update -> update(current, update.member(), aliveIds);
+        };
     }
 
     /**
@@ -93,16 +91,6 @@ sealed interface ChangePlan {
     private static Membership withoutStep(Membership current, MembershipStep step) {
         return current.withSteps(
                 current.steps().stream().filter(other -> !other.equals(step)).toList());
-    }
-
-    private static @Nullable MemberAddresses newMember(MembershipChange change) {
-        if (change instanceof MembershipChange.Add add) {
-            return add.member();
-        }
-        if (change instanceof MembershipChange.Replace replace) {
-            return replace.by();
-        }
-        return change instanceof MembershipChange.Update update ? update.member() : null;
     }
 
     private static String describe(List<MembershipStep> steps) {
