@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
@@ -62,24 +61,27 @@ public abstract class RecordCodec<I, O, E extends Exception> {
         encodings.put(type, new Encoding<>(reader, (Writer<O, Object, E>) writer));
     }
 
-    /**
-     * Registers an enum that is encoded as its code. {@code fromCode} must throw for an unknown
-     * code.
-     */
-    protected final <T> void defineEnum(
-            Class<T> type, IntFunction<T> fromCode, ToIntFunction<T> code) {
+    /** Registers an enum that is encoded as its code. */
+    protected final <T> void defineEnum(Class<T> type, ToIntFunction<T> code) {
+        T[] constants = type.getEnumConstants();
         define(
                 type,
-                in -> decodeConstant(fromCode, readCode(in)),
+                in -> constantOf(constants, code, readCode(in)),
                 (out, value) -> writeCode(out, code.applyAsInt(value)));
     }
 
-    private <T> T decodeConstant(IntFunction<T> fromCode, int code) throws E {
-        try {
-            return fromCode.apply(code);
-        } catch (RuntimeException unknown) {
-            throw invalid(String.valueOf(unknown.getMessage()), unknown);
+    /**
+     * Returns the constant whose code is {@code wanted}, and rejects the input if there is none.
+     */
+    public final <T> T constantOf(T[] constants, ToIntFunction<T> code, int wanted) throws E {
+        for (T constant : constants) {
+            if (code.applyAsInt(constant) == wanted) {
+                return constant;
+            }
         }
+        throw invalid(
+                "unknown " + constants.getClass().componentType().getSimpleName() + " " + wanted,
+                null);
     }
 
     /**

@@ -26,19 +26,4 @@ public enum EndReason {
     public int code() {
         return code;
     }
-
-    /**
-     * Returns the reason with this code.
-     *
-     * @throws ProtocolException if no reason has this code
-     */
-    public static EndReason of(int code) {
-        return switch (code) {
-            case 1 -> SESSION_EXPIRED;
-            case 2 -> SESSION_CLOSED;
-            case 3 -> MAX_HOLD_REACHED;
-            case 4 -> FORCED;
-            default -> throw new ProtocolException("unknown end reason " + code);
-        };
-    }
 }

@@ -53,14 +53,6 @@ public enum ErrorCode {
     /** The acquire asks for more permits than the semaphore has. */
     TOO_MANY_PERMITS(21);
 
-    private static final ErrorCode[] BY_CODE = new ErrorCode[22];
-
-    static {
-        for (ErrorCode error : values()) {
-            BY_CODE[error.code] = error;
-        }
-    }
-
     private final int code;
 
     ErrorCode(int code) {
@@ -69,18 +61,5 @@ public enum ErrorCode {
 
     public int code() {
         return code;
-    }
-
-    /**
-     * Returns the error with this code.
-     *
-     * @throws ProtocolException if no error has this code
-     */
-    public static ErrorCode of(int code) {
-        ErrorCode error = code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
-        if (error == null) {
-            throw new ProtocolException("unknown error code " + code);
-        }
-        return error;
     }
 }

@@ -88,20 +88,6 @@ public record HoldRecord(
         default String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
-
-        /**
-         * Returns the constant with this code.
-         *
-         * @throws ProtocolException if there is none
-         */
-        static <T extends Coded> T find(T[] constants, int code) {
-            for (T constant : constants) {
-                if (constant.code() == code) {
-                    return constant;
-                }
-            }
-            throw new ProtocolException("unknown code " + code + " in a history record");
-        }
     }
 
     /** How the lock was held. */

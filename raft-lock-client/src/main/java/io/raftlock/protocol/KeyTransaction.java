@@ -138,20 +138,6 @@ public record KeyTransaction(
         public int code() {
             return code;
         }
-
-        /**
-         * Returns the constant with this code.
-         *
-         * @throws ProtocolException if the code is unknown
-         */
-        public static Check of(int code) {
-            for (Check check : values()) {
-                if (check.code == code) {
-                    return check;
-                }
-            }
-            throw new ProtocolException("unknown check " + code);
-        }
     }
 
     /**
@@ -222,20 +208,6 @@ public record KeyTransaction(
 
         public int code() {
             return code;
-        }
-
-        /**
-         * Returns the constant with this code.
-         *
-         * @throws ProtocolException if the code is unknown
-         */
-        public static Action of(int code) {
-            for (Action action : values()) {
-                if (action.code == code) {
-                    return action;
-                }
-            }
-            throw new ProtocolException("unknown action " + code);
         }
     }
 }

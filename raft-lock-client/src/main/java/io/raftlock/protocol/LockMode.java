@@ -70,20 +70,5 @@ public record LockMode(Kind kind, int permits, int limit) {
         public int code() {
             return code;
         }
-
-        /**
-         * Returns the kind with this code.
-         *
-         * @throws ProtocolException if no kind has this code
-         */
-        public static Kind of(int code) {
-            return switch (code) {
-                case 0 -> MUTEX;
-                case 1 -> READ_WRITE;
-                case 2 -> SEMAPHORE;
-                case 3 -> LATCH;
-                default -> throw new ProtocolException("unknown kind of lock " + code);
-            };
-        }
     }
 }

@@ -22,14 +22,4 @@ public enum MemberState {
     int code() {
         return code;
     }
-
-    static MemberState of(int code) {
-        return switch (code) {
-            case 1 -> VOTER;
-            case 2 -> AWAITED;
-            case 3 -> JOINING;
-            case 4 -> LEAVING;
-            default -> throw new ProtocolException("unknown member state " + code);
-        };
-    }
 }

@@ -27,20 +27,6 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
         public int code() {
             return code;
         }
-
-        /**
-         * Returns the scope with this code.
-         *
-         * @throws ProtocolException if there is none
-         */
-        public static Scope of(int code) {
-            for (Scope each : values()) {
-                if (each.code == code) {
-                    return each;
-                }
-            }
-            throw new ProtocolException("unknown quota scope " + code);
-        }
     }
 
     /** What a quota counts. The codes are part of the protocol and of the log format. */
@@ -68,20 +54,6 @@ public record Quota(Scope scope, String name, Resource resource, int most) {
 
         public int code() {
             return code;
-        }
-
-        /**
-         * Returns the resource with this code.
-         *
-         * @throws ProtocolException if there is none
-         */
-        public static Resource of(int code) {
-            for (Resource each : values()) {
-                if (each.code == code) {
-                    return each;
-                }
-            }
-            throw new ProtocolException("unknown quota resource " + code);
         }
     }
 }

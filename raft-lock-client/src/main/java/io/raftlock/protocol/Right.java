@@ -33,21 +33,6 @@ public record Right(Action action, String prefix) {
             return code;
         }
 
-        /**
-         * Returns the action with this code.
-         *
-         * @throws ProtocolException if no action has this code
-         */
-        public static Action of(int code) {
-            return switch (code) {
-                case 1 -> INSPECT;
-                case 2 -> ACQUIRE;
-                case 3 -> FREE;
-                case 4 -> ADMINISTER;
-                default -> throw new ProtocolException("unknown right " + code);
-            };
-        }
-
         private boolean includes(Action other) {
             return this == other || this == ADMINISTER || other == INSPECT;
         }

@@ -31,14 +31,5 @@ public record StoredSummary(
         int code() {
             return code;
         }
-
-        static Kind of(int code) {
-            return switch (code) {
-                case 1 -> LATCH;
-                case 2 -> SEMAPHORE;
-                case 3 -> RESERVATION;
-                default -> throw new ProtocolException("unknown kind of stored entry " + code);
-            };
-        }
     }
 }

@@ -50,10 +50,7 @@ final class TransactCodec {
 
     private static Test readTest(ByteBuf in) {
         return new Test(
-                in.readInt(),
-                Check.of(in.readUnsignedByte()),
-                WireCodec.readValue(in),
-                in.readLong());
+                in.readInt(), WIRE.read(in, Check.class), WireCodec.readValue(in), in.readLong());
     }
 
     private static void writeStep(ByteBuf out, Step step) {
@@ -69,7 +66,7 @@ final class TransactCodec {
                 new Guard(in.readLong(), in.readLong()),
                 new Change(
                         in.readInt(),
-                        Action.of(in.readUnsignedByte()),
+                        WIRE.read(in, Action.class),
                         WireCodec.readValue(in),
                         in.readLong()));
     }

@@ -42,18 +42,20 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         define(String.class, WireCodec::readText, WireCodec::writeText);
         define(LockName.class, WireCodec::readName, WireCodec::writeName);
         define(Bytes.class, WireCodec::readValue, WireCodec::writeValue);
-        defineEnum(EndReason.class, EndReason::of, EndReason::code);
-        defineEnum(ErrorCode.class, ErrorCode::of, ErrorCode::code);
-        defineEnum(LockMode.Kind.class, LockMode.Kind::of, LockMode.Kind::code);
-        defineEnum(MemberState.class, MemberState::of, MemberState::code);
-        defineEnum(Quota.Resource.class, Quota.Resource::of, Quota.Resource::code);
-        defineEnum(Quota.Scope.class, Quota.Scope::of, Quota.Scope::code);
-        defineEnum(Right.Action.class, Right.Action::of, Right.Action::code);
-        defineEnum(StoredSummary.Kind.class, StoredSummary.Kind::of, StoredSummary.Kind::code);
-        defineCoded(HistoryGap.Kind.class);
-        defineCoded(HoldRecord.Kind.class);
-        defineCoded(HoldRecord.Outcome.class);
-        defineCoded(LockActivity.Measure.class);
+        defineEnum(EndReason.class, EndReason::code);
+        defineEnum(ErrorCode.class, ErrorCode::code);
+        defineEnum(KeyTransaction.Action.class, KeyTransaction.Action::code);
+        defineEnum(KeyTransaction.Check.class, KeyTransaction.Check::code);
+        defineEnum(LockMode.Kind.class, LockMode.Kind::code);
+        defineEnum(MemberState.class, MemberState::code);
+        defineEnum(Quota.Resource.class, Quota.Resource::code);
+        defineEnum(Quota.Scope.class, Quota.Scope::code);
+        defineEnum(Right.Action.class, Right.Action::code);
+        defineEnum(StoredSummary.Kind.class, StoredSummary.Kind::code);
+        defineEnum(HistoryGap.Kind.class, HistoryGap.Kind::code);
+        defineEnum(HoldRecord.Kind.class, HoldRecord.Kind::code);
+        defineEnum(HoldRecord.Outcome.class, HoldRecord.Outcome::code);
+        defineEnum(LockActivity.Measure.class, LockActivity.Measure::code);
         defineVariants(
                 MembershipChange.class,
                 Map.of(
@@ -79,13 +81,6 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
         define(Request.Hello.class, WireCodec::readHello, WireCodec::writeHello);
         define(Response.Welcome.class, WireCodec::readWelcome, WireCodec::writeWelcome);
         define(Request.TakeUp.class, AcquireCodec::readTakeUp, AcquireCodec::writeTakeUp);
-    }
-
-    private <T extends HoldRecord.Coded> void defineCoded(Class<T> type) {
-        defineEnum(
-                type,
-                code -> HoldRecord.Coded.find(type.getEnumConstants(), code),
-                HoldRecord.Coded::code);
     }
 
     // Messages on the hot path skip the table lookup and reflection.

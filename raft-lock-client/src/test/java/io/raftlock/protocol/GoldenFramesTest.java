@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -540,13 +541,24 @@ class GoldenFramesTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void errorCodesReadBackAsThemselves(ErrorCode code) {
-        assertThat(ErrorCode.of(code.code())).isEqualTo(code);
+        assertThat(readCode(code.code(), ErrorCode.class)).isEqualTo(code);
     }
 
     @ParameterizedTest
     @EnumSource(EndReason.class)
     void endReasonsReadBackAsThemselves(EndReason reason) {
-        assertThat(EndReason.of(reason.code())).isEqualTo(reason);
+        assertThat(readCode(reason.code(), EndReason.class)).isEqualTo(reason);
+    }
+
+    @Test
+    void anUnknownCodeIsRejected() {
+        assertThatThrownBy(() -> readCode(200, EndReason.class))
+                .isInstanceOf(ProtocolException.class)
+                .hasMessage("unknown EndReason 200");
+    }
+
+    private static <T> T readCode(int code, Class<T> type) {
+        return WireCodec.WIRE.read(Unpooled.buffer().writeByte(code), type);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftlock.server.format;
 
 import io.raftlock.codec.RecordCodec;
 import io.raftlock.protocol.Bytes;
+import io.raftlock.protocol.KeyTransaction;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
@@ -33,10 +34,12 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
         define(String.class, FieldReader::readText, FieldWriter::writeText);
         define(LockName.class, FieldReader::readName, FieldWriter::writeName);
         define(Bytes.class, FieldReader::readValue, FieldWriter::writeValue);
-        defineEnum(LockMode.Kind.class, LockMode.Kind::of, LockMode.Kind::code);
-        defineEnum(Quota.Resource.class, Quota.Resource::of, Quota.Resource::code);
-        defineEnum(Quota.Scope.class, Quota.Scope::of, Quota.Scope::code);
-        defineEnum(Right.Action.class, Right.Action::of, Right.Action::code);
+        defineEnum(KeyTransaction.Action.class, KeyTransaction.Action::code);
+        defineEnum(KeyTransaction.Check.class, KeyTransaction.Check::code);
+        defineEnum(LockMode.Kind.class, LockMode.Kind::code);
+        defineEnum(Quota.Resource.class, Quota.Resource::code);
+        defineEnum(Quota.Scope.class, Quota.Scope::code);
+        defineEnum(Right.Action.class, Right.Action::code);
         defineVariants(
                 MembershipStep.class,
                 Map.of(1, MembershipStep.Add.class, 2, MembershipStep.Remove.class));

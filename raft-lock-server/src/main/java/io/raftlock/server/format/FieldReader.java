@@ -4,7 +4,6 @@ import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.ExactText;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolException;
 import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
@@ -116,12 +115,7 @@ final class FieldReader {
     }
 
     ErrorCode readErrorCode() throws IOException {
-        int code = readShort();
-        try {
-            return ErrorCode.of(code);
-        } catch (ProtocolException unknown) {
-            throw new UnreadableException("unknown error code", unknown);
-        }
+        return DiskCodec.DISK.constantOf(ErrorCode.values(), ErrorCode::code, readShort());
     }
 
     /** Reads a checksum, and checks that it matches everything read before. */

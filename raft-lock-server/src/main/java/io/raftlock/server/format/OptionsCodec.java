@@ -6,7 +6,6 @@ import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.ProtocolException;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,12 +140,11 @@ final class OptionsCodec {
     }
 
     private static LockMode readMode(FieldReader in) throws IOException {
-        int kind = in.readByte();
-        int permits = in.readCount();
-        int limit = in.readCount();
+
         try {
-            return new LockMode(LockMode.Kind.of(kind), permits, limit);
-        } catch (ProtocolException | IllegalArgumentException invalid) {
+            return new LockMode(
+                    DiskCodec.DISK.read(in, LockMode.Kind.class), in.readCount(), in.readCount());
+        } catch (IllegalArgumentException invalid) {
             throw new UnreadableException("invalid lock mode", invalid);
         }
     }

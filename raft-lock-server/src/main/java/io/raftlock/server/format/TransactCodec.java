@@ -54,7 +54,7 @@ final class TransactCodec {
     }
 
     private static Test readTest(FieldReader in) throws IOException {
-        return new Test(in.readCount(), Check.of(in.readByte()), in.readValue(), in.readLong());
+        return new Test(in.readCount(), DISK.read(in, Check.class), in.readValue(), in.readLong());
     }
 
     private static void writeStep(FieldWriter out, Step step) throws IOException {
@@ -71,6 +71,9 @@ final class TransactCodec {
         return new Step(
                 new Guard(in.readLong(), in.readLong()),
                 new Change(
-                        in.readCount(), Action.of(in.readByte()), in.readValue(), in.readLong()));
+                        in.readCount(),
+                        DISK.read(in, Action.class),
+                        in.readValue(),
+                        in.readLong()));
     }
 }

@@ -24,14 +24,9 @@ final class StoreCodec extends RecordCodec<DataInput, DataOutput, IOException> {
         define(int.class, DataInput::readInt, DataOutput::writeInt);
         define(long.class, DataInput::readLong, DataOutput::writeLong);
         define(String.class, DataInput::readUTF, DataOutput::writeUTF);
-        defineCoded(HistoryGap.Kind.class);
-        defineCoded(HoldRecord.Kind.class);
-        defineCoded(HoldRecord.Outcome.class);
-    }
-
-    private <T extends HoldRecord.Coded> void defineCoded(Class<T> type) {
-        T[] constants = type.getEnumConstants();
-        defineEnum(type, code -> HoldRecord.Coded.find(constants, code), HoldRecord.Coded::code);
+        defineEnum(HistoryGap.Kind.class, HistoryGap.Kind::code);
+        defineEnum(HoldRecord.Kind.class, HoldRecord.Kind::code);
+        defineEnum(HoldRecord.Outcome.class, HoldRecord.Outcome::code);
     }
 
     static byte[] encode(Object record) throws IOException {
