@@ -99,6 +99,11 @@ public abstract class Link {
         return way != null && way.isReady;
     }
 
+    /** Returns how many calls wait for the connection, or for room in its window. */
+    public final int unsentCalls() {
+        return (isReady() ? heldBack : calls).size();
+    }
+
     protected final List<LeaderCall> calls() {
         return List.copyOf(calls);
     }

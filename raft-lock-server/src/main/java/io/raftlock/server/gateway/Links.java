@@ -47,6 +47,12 @@ public final class Links<K, L extends Link> {
         return links.computeIfAbsent(key, factory);
     }
 
+    /** Returns the key's {@link Link#unsentCalls}, without creating a link. */
+    public int unsentCalls(K key) {
+        L link = links.get(key);
+        return link == null ? 0 : link.unsentCalls();
+    }
+
     public List<L> all() {
         return List.copyOf(links.values());
     }

@@ -41,7 +41,7 @@ final class Backlog {
                                             MAX_BYTES_PER_CONNECTION >> 20));
     private static final Reply.Failure NODE_FULL =
             new Reply.Failure(
-                    "TRYAGAIN the pipelines of all clients together exceed this node's limit, so this command was not run: try again, with pipelines of up to 100 commands");
+                    "TRYAGAIN the pipelines of all clients together exceed this node's limit, so this command was not run: try again with shorter pipelines, or give the node more memory");
 
     private long totalBytes;
 

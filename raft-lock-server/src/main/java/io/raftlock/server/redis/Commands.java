@@ -86,6 +86,11 @@ final class Commands {
         return caller.host();
     }
 
+    /** Returns how many commands of this host and user have started, but wait to be sent. */
+    int unsentCalls() {
+        return shared.upstreams().unsentCalls(caller);
+    }
+
     /** Returns a {@code +switch-master} message for this connection, or null if none is due. */
     @Nullable Reply switchMessage(HostPort master) {
         return sentinel.switchMessage(master);

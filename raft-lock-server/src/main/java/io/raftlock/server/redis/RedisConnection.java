@@ -39,6 +39,12 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     /** How many of the oldest unanswered commands are eligible to start. */
     private static final int PIPELINE_WINDOW = 128;
 
+    /**
+     * The window shrinks by one for this many unsent commands of the same host. Its connections
+     * thus share the way to the leader evenly, and a burst waits in them, where no timeout runs.
+     */
+    private static final int UNSENT_PER_PLACE = 8;
+
     /** The time slice after which the thread yields to other connections. */
     private static final long TIME_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -279,10 +285,11 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             return;
         }
         Slot oldestUnansweredSlot = unansweredSlots.peek();
+        int window = PIPELINE_WINDOW - commands.unsentCalls() / UNSENT_PER_PLACE;
         int room =
                 Math.max(
                         oldestUnansweredSlot == unstartedSlots.peek() ? 1 : 0,
-                        PIPELINE_WINDOW - (unansweredSlots.size() - unstartedSlots.size()));
+                        window - (unansweredSlots.size() - unstartedSlots.size()));
         Set<LockName> blockedKeys = new HashSet<>(keysInUse);
         for (Slot next : firstUnstarted(room)) {
             if (next.task == null && !backlog.hasRoomForPlans()) {

@@ -48,6 +48,10 @@ final class Upstreams {
         return upstream;
     }
 
+    int unsentCalls(RedisCaller caller) {
+        return links.unsentCalls(caller);
+    }
+
     /** Refuses new commands, cancels all queued acquires, and completes when no request is left. */
     CompletableFuture<?> drain(long timeoutNanos) {
         isDraining = true;

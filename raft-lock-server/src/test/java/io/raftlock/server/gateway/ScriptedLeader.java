@@ -29,12 +29,20 @@ public final class ScriptedLeader implements GatewayPlatform {
                     Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::order));
     private final List<Consumer<ResponseFrame>> connections = new ArrayList<>();
     private final Function<Request, Optional<Response>> script;
+    private final long millisPerRequest;
+    private long busyUntilMillis;
     private long nowNanos;
     private long scheduled;
 
     /** The script gets all requests but Hello and Relay. */
     public ScriptedLeader(Function<Request, Optional<Response>> script) {
+        this(script, 0);
+    }
+
+    /** Creates a leader that needs this much time for each response, and sends them in order. */
+    public ScriptedLeader(Function<Request, Optional<Response>> script, long millisPerRequest) {
         this.script = script;
+        this.millisPerRequest = millisPerRequest;
     }
 
     /** Runs everything that is due within this time. */
@@ -98,6 +106,11 @@ public final class ScriptedLeader implements GatewayPlatform {
     }
 
     private void deliver(Consumer<ResponseFrame> frames, long callId, Response response) {
-        Future<?> _ = schedule(() -> frames.accept(new ResponseFrame(callId, response)), 1);
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        busyUntilMillis = Math.max(busyUntilMillis, nowMillis) + millisPerRequest;
+        Future<?> _ =
+                schedule(
+                        () -> frames.accept(new ResponseFrame(callId, response)),
+                        busyUntilMillis - nowMillis + 1);
     }
 }
