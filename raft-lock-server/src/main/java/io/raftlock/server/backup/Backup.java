@@ -13,12 +13,17 @@ import org.jspecify.annotations.Nullable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
@@ -35,6 +40,9 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
     private static final long MAGIC = 0x524C_4F43_4B42_414BL;
 
     private static final int FORMAT = 1;
+
+    /** A file is mapped in parts, because a buffer holds less than 2 GiB. */
+    private static final int MAX_PART_BYTES = 1 << 30;
 
     /**
      * The length of the file's <em>head</em>: the magic number and the format version with which
@@ -81,7 +89,23 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         byte[] head = new byte[(int) Math.min(HEAD_BYTES, channel.size())];
         channel.map(FileChannel.MapMode.READ_ONLY, 0, head.length).get(head);
         requireHead(fileName, head);
-        return read(fileName, channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
+        long checksumOffset = channel.size() - Integer.BYTES;
+        CRC32C checksum = new CRC32C();
+        List<InputStream> parts = new ArrayList<>();
+        for (long offset = 0; offset < checksumOffset; offset += MAX_PART_BYTES) {
+            ByteBuffer part =
+                    channel.map(
+                            FileChannel.MapMode.READ_ONLY,
+                            offset,
+                            Math.min(MAX_PART_BYTES, checksumOffset - offset));
+            checksum.update(part.duplicate());
+            parts.add(new ByteBufInputStream(Unpooled.wrappedBuffer(part)));
+        }
+        if (channel.map(FileChannel.MapMode.READ_ONLY, checksumOffset, Integer.BYTES).getInt()
+                != (int) checksum.getValue()) {
+            throw damagedFileException(fileName, null);
+        }
+        return decode(fileName, new SequenceInputStream(Collections.enumeration(parts)));
     }
 
     /**
@@ -107,21 +131,10 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         }
     }
 
-    private static Backup read(String fileName, ByteBuffer bytes)
+    private static Backup decode(String fileName, InputStream file)
             throws IOException, BackupException {
-        int checksumOffset = bytes.remaining() - Integer.BYTES;
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes.slice(0, checksumOffset));
-        if (bytes.getInt(checksumOffset) != (int) checksum.getValue()) {
-            throw damagedFileException(fileName, null);
-        }
-        try (DataInputStream in =
-                new DataInputStream(
-                        new ByteBufInputStream(
-                                Unpooled.wrappedBuffer(
-                                        bytes.slice(
-                                                Long.BYTES + 1,
-                                                checksumOffset - Long.BYTES - 1))))) {
+        try (DataInputStream in = new DataInputStream(file)) {
+            in.skipNBytes(HEAD_BYTES);
             return new Backup(
                     in.readUTF(),
                     Instant.ofEpochMilli(in.readLong()),

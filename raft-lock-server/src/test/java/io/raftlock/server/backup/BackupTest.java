@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -69,6 +70,15 @@ class BackupTest {
             Files.write(file, changed);
             requireRefused("is truncated or damaged");
         }
+    }
+
+    @Test
+    void aFileOfMoreThanTwoGibibytesIsCheckedLikeAnyOther() throws IOException {
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength((1L << 31) + 1_000);
+        }
+
+        requireRefused("is truncated or damaged");
     }
 
     @Test
