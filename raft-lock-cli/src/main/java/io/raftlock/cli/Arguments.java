@@ -38,7 +38,7 @@ final class Arguments {
             throws IOException {
         if (argument.startsWith("@@")) {
             expanded.add(argument.substring(1));
-        } else if (!argument.matches("(?s)@.+") || !new File(argument.substring(1)).canRead()) {
+        } else if (!argument.matches("(?s)@.+") || !new File(argument.substring(1)).exists()) {
             expanded.add(argument);
         } else if (visited.add(argument)) {
             StreamTokenizer words =
