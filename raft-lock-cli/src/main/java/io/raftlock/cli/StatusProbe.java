@@ -67,14 +67,18 @@ final class StatusProbe implements AutoCloseable {
     }
 
     private NodeAnswer askThroughFollower(NodeAnswer silent, StatusReport report) {
+        // An address from --endpoints has no id, unless a member advertises it.
+        String id =
+                report.membership()
+                        .replicated()
+                        .flatMap(members -> members.entryOf(silent))
+                        .map(member -> member.addresses().id())
+                        .orElse(silent.name());
         return report.answered()
-                .filter(
-                        node ->
-                                !silent.name().isEmpty()
-                                        && node.status().leaderId().equals(silent.name()))
+                .filter(node -> !id.isEmpty() && node.status().leaderId().equals(id))
                 .map(follower -> follower.endpoint().address())
                 .map(follower -> ask(silent.endpoint().through(follower)).join())
-                .filter(node -> node instanceof NodeAnswer.Up && node.name().equals(silent.name()))
+                .filter(node -> node instanceof NodeAnswer.Up && node.name().equals(id))
                 .findFirst()
                 .orElse(silent);
     }

@@ -146,6 +146,8 @@ class PortForwardTest {
             assertThat(run(0, "status"))
                     .contains("leader: " + leaderId, "2 of 3 nodes answer", advice.formatted(other))
                     .contains("was asked through " + forward.address());
+            String withLeader = forward.address() + "," + taps.get(leader).address();
+            assertThat(run(0, "status", "--endpoints", withLeader)).contains("leader: " + leaderId);
             assertThat(run(6, "check", relay)).contains(advice.formatted(other));
             assertThat(run(6, "check", leaderId, "--restart")).contains(advice.formatted(leaderId));
             String both = forward.address() + "," + toOther.address();
