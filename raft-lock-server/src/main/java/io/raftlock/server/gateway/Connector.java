@@ -154,13 +154,19 @@ public final class Connector implements GatewayPlatform {
 
         /**
          * Passes on the responses so far, and then all requests since the last turn at once. Large
-         * responses take long to render, so after a full turn other callers are read first.
+         * responses take long to render, so after a full turn other callers are read first. But a
+         * turn finishes the Redis results that were due at its start: they are small, one may be a
+         * renewal's, and reading a crowd takes far longer than a turn.
          */
         private void turn() {
             long startNanos = nanoTime();
-            while (!isClosed && !isYielding && !unread.isEmpty()) {
-                frames.accept(unread.remove());
-                if (nanoTime() - startNanos > TURN_NANOS) {
+            for (int due = isYielding ? 0 : unread.size();
+                    !isClosed && !isYielding && !unread.isEmpty();
+                    due--) {
+                ResponseFrame frame = unread.remove();
+                frames.accept(frame);
+                boolean mayYield = due <= 1 || !(frame.response() instanceof Response.Transacted);
+                if (mayYield && nanoTime() - startNanos > TURN_NANOS) {
                     isYielding = true;
                     schedule(this::resume, 0);
                 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
@@ -99,6 +100,38 @@ class LocalConnectionTest {
         assertThat(order)
                 .containsSubsequence("slow 2", "slow 3", "slow 4")
                 .containsSubsequence("other", "slow 3");
+    }
+
+    @Test
+    void theRedisResultsThatAreDueTakeOneTurn() throws InterruptedException {
+        // The node answers each greeting with this.
+        Connector redis = connector(new Response.Transacted(new KeyResult(1, false, List.of())));
+        loop.execute(
+                () -> {
+                    GatewayPlatform.Connection connection =
+                            redis.connect(
+                                    ANYONE,
+                                    frame -> {
+                                        if (!frame.isPush()) {
+                                            renderSlowly(frame);
+                                        }
+                                    },
+                                    () -> {});
+                    for (int callId = 1; callId <= 3; callId++) {
+                        connection.send(
+                                new RequestFrame(
+                                        ProtocolLimits.DEFAULT_GROUP,
+                                        callId,
+                                        new Request.Hello(1, 1)));
+                    }
+                    ask(connector(null), 1, _ -> events.add("other"));
+                });
+
+        List<String> order = new ArrayList<>();
+        while (order.size() < 4) {
+            order.add(events.poll(1, TimeUnit.MINUTES));
+        }
+        assertThat(order).containsExactly("slow 1", "slow 2", "slow 3", "other");
     }
 
     private Response askOwnNode(Connector connector) throws Exception {
