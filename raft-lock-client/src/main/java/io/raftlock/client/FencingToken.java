@@ -5,8 +5,9 @@ package io.raftlock.client;
  * an earlier one, regardless of failures and restarts in between. Readers that acquire a lock
  * together, and holders of one semaphore, may have equal tokens. Storage that remembers the
  * greatest token it has seen, and rejects smaller ones, is protected from a holder that has lost
- * the lock and does not know it yet. A new cluster starts with low tokens, and a restored cluster
- * continues above all earlier tokens.
+ * the lock and does not know it yet. Tokens of different locks say nothing about the order of their
+ * grants. A new cluster starts with low tokens, and a restored cluster continues above all earlier
+ * tokens.
  *
  * <p>The storage must see the token before the holder's first read, and with each write. If the
  * storage checks only writes, an earlier holder can still write between this holder's read and its
@@ -32,8 +33,9 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
     }
 
     /**
-     * Returns the position in the cluster's log of the entry that granted the lock. The value is
-     * meaningless if the cluster was ever restored from a backup or recovered.
+     * Returns the position in the cluster's log at which the token was issued: that of the grant,
+     * or an earlier one if the holder had to wait. The value is meaningless if the cluster was ever
+     * restored from a backup or recovered.
      */
     public long logIndex() {
         return value >>> POSITION_BITS;

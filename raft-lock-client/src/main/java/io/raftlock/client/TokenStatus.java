@@ -17,7 +17,9 @@ public enum TokenStatus {
     /**
      * The token is greater than the holder's, so the cluster has not issued it for this lock. A
      * valid token also gets this result if the lock has so many holders that {@link
-     * RaftLockClient#details} omits the newest, including the one with this token.
+     * RaftLockClient#details} omits the newest, including the one with this token. If the leader
+     * fails during a hand-over, the tokens of both holders get it until the earlier one has
+     * reconnected or lost its session.
      */
     UNKNOWN
 }

@@ -2,12 +2,21 @@ package io.raftlock.protocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * An acquire option (not a Raft term) that travels as an optional field, unlike the {@link
  * AcquireTerms}. Adding a constant here is enough to carry an option through the wire, the log and
  * snapshots. An option's value is a number, and 0 means that it is not set.
  */
 public enum ExtraTerm {
+    /**
+     * Set to {@link ExtraTerms#NO_TICKET} if the client can take part in early hand-over. Such a
+     * claim is <i>marked</i>. If it has to wait, the state machine replaces the value with its
+     * <i>ticket</i>: the token of the log position at which it was queued.
+     */
+    EARLY_HAND_OVER(5, 9),
+
     /**
      * Set to 1 if the client wants to cache the lock and hand it from one locally queued caller to
      * the next. The {@link Response.Grant} then includes spare fencing tokens for those callers
@@ -23,14 +32,16 @@ public enum ExtraTerm {
      */
     NESTED_IN(129, 7);
 
+    static final List<ExtraTerm> ALL = List.of(values());
+
     private final int field;
     private final int format;
 
     /**
      * Declares an option.
      *
-     * @param field the field number, which must exceed that of the previous constant. It must be at
-     *     least 128, so that a node that does not know the option refuses the acquire
+     * @param field the field number, which must exceed that of the previous constant. A node that
+     *     does not know the option ignores it below 128, and otherwise refuses the acquire
      */
     ExtraTerm(int field, int format) {
         this.field = field;
@@ -49,7 +60,7 @@ public enum ExtraTerm {
 
     /** Returns the option with this field number, or null. */
     public static @Nullable ExtraTerm find(int field) {
-        for (ExtraTerm option : values()) {
+        for (ExtraTerm option : ALL) {
             if (option.field == field) {
                 return option;
             }

@@ -186,7 +186,9 @@ public record HoldRecord(
 
     /** Returns the lowest token that the next holder of the lock can have. */
     public long firstTokenAfter() {
-        return Math.max(id.position(), lastToken + 1);
+        // The next holder of a mutex may have got its token when it joined the queue.
+        boolean isShared = kind == Kind.READ || kind == Kind.WRITE || kind == Kind.SEMAPHORE;
+        return isShared ? Math.max(id.position(), lastToken + 1) : lastToken + 1;
     }
 
     /** Returns the total length of this record's strings, in characters. */

@@ -91,4 +91,9 @@ public record LockRequest(
         boolean isSingleMutex = mode.equals(LockMode.MUTEX) && !isSet();
         return isSingleMutex && terms.minHoldMillis() == 0;
     }
+
+    /** Whether the acquire may be {@linkplain ExtraTerm#EARLY_HAND_OVER marked}. */
+    public boolean allowsEarlyHandOver() {
+        return isPlain() && maxHoldMillis == 0 && !terms.isCached();
+    }
 }

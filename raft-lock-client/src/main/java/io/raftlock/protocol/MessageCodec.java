@@ -25,6 +25,8 @@ public final class MessageCodec {
         RecallCodec.writeField(out, request);
         if (request instanceof Request.Acquire acquire) {
             OptionalFields.writeExtras(out, acquire.extras());
+        } else if (request instanceof Request.KeepAlive keepAlive && keepAlive.isCaughtUp()) {
+            OptionalFields.writeCaughtUp(out);
         }
     }
 

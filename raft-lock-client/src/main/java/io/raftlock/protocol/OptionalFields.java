@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param marksField field 4: marks on the users in a list, encoded by {@link MarksCodec}; null if
  *     absent
- * @param extras the known fields numbered {@link #FIRST_MUST_UNDERSTAND} or higher
+ * @param isCaughtUp field 6, which has no value: see {@link Request.KeepAlive#isCaughtUp}
+ * @param extras the fields that are options of an acquire
  * @param firstUnsupported the number of the first field that the reader neither knows nor may skip,
  *     or 0
  */
@@ -27,6 +28,7 @@ record OptionalFields(
         @Nullable ByteBuf loginField,
         @Nullable ByteBuf recallField,
         @Nullable ByteBuf marksField,
+        boolean isCaughtUp,
         ExtraTerms extras,
         int firstUnsupported) {
     /**
@@ -37,9 +39,10 @@ record OptionalFields(
 
     private static final int MEMBERS_FIELD_NUMBER = 1;
     private static final int LOGIN_FIELD_NUMBER = 2;
+    private static final int CAUGHT_UP_FIELD_NUMBER = 6;
 
     private static final OptionalFields NONE =
-            new OptionalFields(null, null, null, null, ExtraTerms.NONE, 0);
+            new OptionalFields(null, null, null, null, false, ExtraTerms.NONE, 0);
 
     /** Appends a field. */
     static void write(ByteBuf out, int number, byte[] value) {
@@ -64,12 +67,13 @@ record OptionalFields(
     }
 
     static void writeExtras(ByteBuf out, ExtraTerms extras) {
-        if (!extras.isEmpty()) {
-            extras.values()
-                    .forEach(
-                            (option, value) ->
-                                    append(out, option.field(), () -> out.writeLong(value)));
+        for (ExtraTerm option : extras.options()) {
+            out.writeByte(option.field()).writeShort(Long.BYTES).writeLong(extras.get(option));
         }
+    }
+
+    static void writeCaughtUp(ByteBuf out) {
+        out.writeByte(CAUGHT_UP_FIELD_NUMBER).writeShort(0);
     }
 
     static void writeLogin(ByteBuf out, Login login) {
@@ -99,6 +103,7 @@ record OptionalFields(
         ByteBuf loginField = null;
         ByteBuf recallField = null;
         ByteBuf marksField = null;
+        boolean isCaughtUp = false;
         ExtraTerms extras = ExtraTerms.NONE;
         int firstUnsupported = 0;
         int previousNumber = 0;
@@ -110,7 +115,7 @@ record OptionalFields(
                                 .formatted(number, previousNumber));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
-            ExtraTerm option = number < FIRST_MUST_UNDERSTAND ? null : ExtraTerm.find(number);
+            ExtraTerm option = ExtraTerm.find(number);
             if (number == MEMBERS_FIELD_NUMBER) {
                 membersField = value;
             } else if (number == LOGIN_FIELD_NUMBER) {
@@ -119,6 +124,9 @@ record OptionalFields(
                 recallField = value;
             } else if (number == MarksCodec.FIELD_NUMBER) {
                 marksField = value;
+            } else if (number == CAUGHT_UP_FIELD_NUMBER) {
+                isCaughtUp = true;
+                requireEnd(value);
             } else if (option != null) {
                 extras = extras.with(option, value.readLong());
                 requireEnd(value);
@@ -128,7 +136,13 @@ record OptionalFields(
             previousNumber = number;
         }
         return new OptionalFields(
-                membersField, loginField, recallField, marksField, extras, firstUnsupported);
+                membersField,
+                loginField,
+                recallField,
+                marksField,
+                isCaughtUp,
+                extras,
+                firstUnsupported);
     }
 
     /** Returns the membership version in a request, or {@link RequestFrame#NOT_ASKED}. */
@@ -150,6 +164,9 @@ record OptionalFields(
 
     /** Returns the request with these fields merged in. */
     Request addTo(Request request) {
+        if (isCaughtUp && request instanceof Request.KeepAlive keepAlive) {
+            return new Request.KeepAlive(keepAlive.session(), keepAlive.pending(), true);
+        }
         if (loginField == null || !(request instanceof Request.Hello hello)) {
             Request mergedRequest =
                     recallField == null ? request : RecallCodec.readField(recallField, request);

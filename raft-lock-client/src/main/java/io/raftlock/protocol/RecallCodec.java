@@ -13,6 +13,11 @@ import java.util.List;
 final class RecallCodec {
     static final int FIELD_NUMBER = 3;
 
+    /**
+     * Stands in for the last token of a holder in doubt, so that no client finds a token current.
+     */
+    private static final long IN_DOUBT = 0;
+
     private RecallCodec() {}
 
     /** Appends the field if the request needs it. */
@@ -62,14 +67,19 @@ final class RecallCodec {
                     out,
                     FIELD_NUMBER,
                     () -> WIRE.writeList(out, keptAlive.recalled(), WIRE::write));
-        } else if (response instanceof Response.LockHeld lockHeld && lockHeld.isCached()) {
-            OptionalFields.append(out, FIELD_NUMBER, () -> out.writeLong(lockHeld.lastToken()));
+        } else if (response instanceof Response.LockHeld lockHeld
+                && (lockHeld.isCached() || lockHeld.isInDoubt())) {
+            writeLastToken(out, lockHeld.lastToken(), lockHeld.isInDoubt());
         } else if (response instanceof Response.LockDetails lock
                 && lock.holders().size() == 1
-                && lock.holders().get(0).isCached()) {
-            OptionalFields.append(
-                    out, FIELD_NUMBER, () -> out.writeLong(lock.holders().get(0).lastToken()));
+                && (lock.holders().get(0).isCached() || lock.isInDoubt())) {
+            writeLastToken(out, lock.holders().get(0).lastToken(), lock.isInDoubt());
         }
+    }
+
+    private static void writeLastToken(ByteBuf out, long lastToken, boolean isInDoubt) {
+        OptionalFields.append(
+                out, FIELD_NUMBER, () -> out.writeLong(isInDoubt ? IN_DOUBT : lastToken));
     }
 
     /** Returns the response with the field merged in. */
@@ -93,23 +103,28 @@ final class RecallCodec {
                     WIRE.readList(in, buffer -> WIRE.read(buffer, Response.Recall.class)));
         }
         if (response instanceof Response.LockHeld lockHeld) {
+            long lastToken = in.readLong();
             return new Response.LockHeld(
                     lockHeld.token(),
                     lockHeld.session(),
                     lockHeld.client(),
                     lockHeld.metadata(),
                     lockHeld.waiters(),
-                    in.readLong());
+                    Math.max(lockHeld.token(), lastToken),
+                    lastToken == IN_DOUBT);
         }
         if (response instanceof Response.LockDetails lock && lock.holders().size() == 1) {
+            LockParty holder = lock.holders().get(0);
+            long lastToken = in.readLong();
             return new Response.LockDetails(
                     lock.lockKind(),
                     lock.limit(),
                     lock.clockMillis(),
-                    List.of(lock.holders().get(0).withLastToken(in.readLong())),
+                    List.of(holder.withLastToken(Math.max(holder.token(), lastToken))),
                     lock.holderCount(),
                     lock.waiters(),
-                    lock.waiterCount());
+                    lock.waiterCount(),
+                    lastToken == IN_DOUBT);
         }
         return response;
     }

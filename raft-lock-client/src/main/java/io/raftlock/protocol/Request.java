@@ -66,10 +66,16 @@ public sealed interface Request {
      * grant was lost.
      *
      * @param pending the request numbers of those acquires
+     * @param isCaughtUp whether every release that the session may have sent to an earlier leader
+     *     has been answered
      */
-    record KeepAlive(SessionId session, List<Long> pending) implements Request {
+    record KeepAlive(SessionId session, List<Long> pending, boolean isCaughtUp) implements Request {
         public KeepAlive {
             pending = List.copyOf(pending);
+        }
+
+        public KeepAlive(SessionId session, List<Long> pending) {
+            this(session, pending, false);
         }
     }
 

@@ -166,8 +166,19 @@ public sealed interface Response {
             ClientMetadata client,
             String metadata,
             int waiters,
-            long lastToken)
+            long lastToken,
+            boolean isInDoubt)
             implements Response {
+        public LockHeld(
+                long token,
+                SessionId session,
+                ClientMetadata client,
+                String metadata,
+                int waiters,
+                long lastToken) {
+            this(token, session, client, metadata, waiters, lastToken, false);
+        }
+
         public LockHeld(
                 long token,
                 SessionId session,
@@ -192,6 +203,7 @@ public sealed interface Response {
      * @param holderCount the total number of holders
      * @param waiters as many waiters as fit into a frame, in queue order
      * @param waiterCount the total number of waiters
+     * @param isInDoubt whether the holder may have handed the lock over under an earlier leader
      */
     record LockDetails(
             LockMode.Kind lockKind,
@@ -200,17 +212,30 @@ public sealed interface Response {
             List<LockParty> holders,
             int holderCount,
             List<LockParty> waiters,
-            int waiterCount)
+            int waiterCount,
+            boolean isInDoubt)
             implements Response {
         public LockDetails {
             holders = List.copyOf(holders);
             waiters = List.copyOf(waiters);
         }
 
-        /** Whether the token belongs to a listed holder. */
+        public LockDetails(
+                LockMode.Kind lockKind,
+                int limit,
+                long clockMillis,
+                List<LockParty> holders,
+                int holderCount,
+                List<LockParty> waiters,
+                int waiterCount) {
+            this(lockKind, limit, clockMillis, holders, holderCount, waiters, waiterCount, false);
+        }
+
+        /** Whether the token belongs to a listed holder that is not in doubt. */
         public boolean isCurrent(long token) {
-            return holders.stream()
-                    .anyMatch(each -> each.token() <= token && token <= each.lastToken());
+            return !isInDoubt
+                    && holders.stream()
+                            .anyMatch(each -> each.token() <= token && token <= each.lastToken());
         }
 
         /** Whether the token is taken to be from an earlier hold. */
@@ -377,6 +402,12 @@ public sealed interface Response {
      * granting the lock.
      */
     record WaitRefused(long number, Refused why) implements Response {}
+
+    /**
+     * Push: everybody ahead of this marked acquire has released the lock, so it may be used before
+     * the grant is committed. A deposed leader can send this, so it renews no lease.
+     */
+    record GrantedEarly(long number, long token) implements Response {}
 
     /**
      * A page of latches, resized semaphores and reservations.
@@ -579,7 +610,8 @@ public sealed interface Response {
         REDIS_PORT(42, RedisPort.class),
         CLUSTER_IDENTITY(43, ClusterIdentity.class),
         CERTIFICATES(44, Certificates.class),
-        ROUTE(45, Route.class);
+        ROUTE(45, Route.class),
+        GRANTED_EARLY(46, GrantedEarly.class);
 
         private static final KindTable<Kind> TABLE =
                 new KindTable<>(values(), Kind::code, Kind::type);

@@ -72,7 +72,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
                         4, UserChange.Grant.class,
                         5, UserChange.Revoke.class));
 
-        // The body has only the first 3 or 5 components; the rest are sent as optional fields.
+        // The body has only the first components; the rest are sent as optional fields.
+        defineFirst(Request.KeepAlive.class, 2);
         defineFirst(Response.KeptAlive.class, 3);
         defineFirst(Response.LockHeld.class, 5);
         define(Response.Grant.class, WireCodec::readGrant, WireCodec::writeGrant);
@@ -125,6 +126,8 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
             out.writeLong(granted.clockMillis());
         } else if (response instanceof Response.Queued queued) {
             out.writeInt(queued.position());
+        } else if (response instanceof Response.GrantedEarly early) {
+            out.writeLong(early.number()).writeLong(early.token());
         } else if (response instanceof Response.Transacted transacted) {
             TransactCodec.writeResult(out, transacted.result());
         } else if (response instanceof Response.MarkedUsers marked) {
@@ -137,6 +140,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     static Response readResponse(ByteBuf in, Response.Kind kind) {
         return switch (kind) {
             case GRANTED -> new Response.Granted(readGrant(in), in.readLong());
+            case GRANTED_EARLY -> new Response.GrantedEarly(in.readLong(), in.readLong());
             case QUEUED -> new Response.Queued(in.readInt());
             case RELEASED -> new Response.Released();
             case TRANSACTED -> new Response.Transacted(TransactCodec.readResult(in));

@@ -42,6 +42,21 @@ class GoldenFramesTest {
         request("request.attach", new Request.Attach(SESSION, SECRET));
         request("request.close_session", new Request.CloseSession(SESSION, SECRET));
         request("request.keep_alive", new Request.KeepAlive(SESSION, List.of(7L, 9L)));
+        request("request.keep_alive.caught_up", new Request.KeepAlive(SESSION, List.of(), true));
+        request(
+                "request.acquire.marked",
+                new Request.Acquire(
+                        SESSION,
+                        7,
+                        5,
+                        true,
+                        new LockRequest(new LockName("a"), 3, 0, ""),
+                        ExtraTerms.MARKED));
+        response("response.granted_early", new Response.GrantedEarly(7, 0x5005));
+        response(
+                "response.lock_held.in_doubt",
+                new Response.LockHeld(
+                        0x5005, SESSION, new ClientMetadata("", "", 0), "", 1, 0x5005, true));
         request("request.keep_alive.empty", new Request.KeepAlive(SESSION, List.of()));
         request(
                 "request.acquire",

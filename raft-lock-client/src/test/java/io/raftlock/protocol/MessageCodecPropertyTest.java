@@ -171,7 +171,9 @@ class MessageCodecPropertyTest {
             @ForAll @IntRange(max = 255) int first,
             @ForAll @IntRange(max = 255) int second) {
         ByteBuf bytes = bytes(response, new TreeMap<>());
-        OptionalFields.write(bytes, Math.max(first, second), new byte[Long.BYTES]);
+        int higher = Math.max(first, second);
+        // Field 6 has no value.
+        OptionalFields.write(bytes, higher, new byte[higher == 6 ? 0 : Long.BYTES]);
         OptionalFields.write(bytes, Math.min(first, second), new byte[Long.BYTES]);
         assertThatThrownBy(() -> MessageCodec.decodeResponse(bytes))
                 .isInstanceOf(ProtocolException.class)
@@ -195,7 +197,7 @@ class MessageCodecPropertyTest {
     @Provide
     Arbitrary<SortedMap<Integer, byte[]>> ignorableFields() {
         Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(300);
-        return Arbitraries.maps(Arbitraries.integers().between(4, 127), values)
+        return Arbitraries.maps(Arbitraries.integers().between(7, 127), values)
                 .ofMaxSize(5)
                 .map(TreeMap::new);
     }

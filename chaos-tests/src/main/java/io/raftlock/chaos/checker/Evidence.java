@@ -27,7 +27,10 @@ public final class Evidence {
     private final Ledger ledger;
     private final CheckSettings settings;
 
-    /** Holds of calls whose request did not carry the id of the call. Found by their tokens. */
+    /**
+     * Holds by the tokens that calls returned: for requests without the id of the call, and for
+     * early holds.
+     */
     private final Map<Long, List<LoggedHold>> unnamed = new HashMap<>();
 
     private final Map<LoggedHold, Operation> unnamedCalls = new HashMap<>();
@@ -73,7 +76,9 @@ public final class Evidence {
             return;
         }
         LoggedHold held = ledger.hold(call.lock(), returned.token());
-        if (held != null && held.call() == 0 && isOfClient(held, call.client())) {
+        if (held != null
+                && (held.call() == 0 || held.call() == call.call())
+                && isOfClient(held, call.client())) {
             unnamed.put(call.call(), List.of(held));
             unnamedCalls.putIfAbsent(held, call);
         }

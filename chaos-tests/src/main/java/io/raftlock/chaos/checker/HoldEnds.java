@@ -42,6 +42,10 @@ final class HoldEnds {
                 .filter(change -> change.kind() == KeyChange.Kind.SET)
                 .forEach(change -> keys.add(new Key(change.lock(), change.token())));
         ledger.holds().forEach((lock, holds) -> holds.forEach(held -> add(lock, held)));
+        ledger.earlyHolds().values().stream()
+                .flatMap(List::stream)
+                .filter(held -> held.how() == EndReason.RELEASED)
+                .forEach(held -> add(held.lock(), held));
     }
 
     /** Returns the outcomes that each hold may have, by its end. */

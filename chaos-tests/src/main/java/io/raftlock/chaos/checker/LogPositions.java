@@ -54,7 +54,15 @@ final class LogPositions {
     private void place(Operation call) {
         if (call.isAcquire()) {
             for (LoggedHold held : evidence.holdsOf(call)) {
-                placed.add(new Placed(call, held.granted(), settled(call)));
+                // A caller may get its ticket before the grant, but not before its wait is in the
+                // log.
+                boolean mayBeEarly = held.isMarked() && held.token() < held.granted();
+                placed.add(
+                        new Placed(
+                                call, held.granted(), mayBeEarly ? Long.MAX_VALUE : settled(call)));
+                if (mayBeEarly) {
+                    placeWait(call, held);
+                }
             }
             // A timed call may have been refused, or abandoned before that.
             if (saysTaken(call) && call.action() != Action.TIMED_LOCK) {
@@ -69,6 +77,17 @@ final class LogPositions {
             placeRefusal(call, ErrorCode.NOT_HOLDER);
         } else if (call.isRelease()) {
             releases.computeIfAbsent(release(call), key -> new ArrayList<>()).add(call);
+        }
+    }
+
+    private void placeWait(Operation call, LoggedHold held) {
+        List<NumberedCommand> requests =
+                evidence.ledger().acquiresOf(call.call()).stream()
+                        .filter(request -> request.number() == held.number())
+                        .toList();
+        Long position = first(requests, Outcome.Queued.class::isInstance);
+        if (position != null) {
+            placed.add(new Placed(call, position, settled(call)));
         }
     }
 

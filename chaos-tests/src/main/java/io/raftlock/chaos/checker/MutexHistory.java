@@ -46,7 +46,41 @@ final class MutexHistory {
         mutex.releases(calls);
         calls.stream().filter(Operation::changesKey).forEach(mutex::keyCommand);
         evidence.ledger().holds().getOrDefault(lock, List.of()).forEach(mutex::ends);
+        List<LoggedHold> early =
+                evidence.ledger().earlyHolds().getOrDefault(lock, List.of()).stream()
+                        .filter(mutex::wasHeld)
+                        .toList();
+        early.forEach(mutex::ends);
+        if (!early.isEmpty()) {
+            PositionTimes times = new PositionTimes(LogPositions.of(evidence));
+            early.forEach(held -> mutex.excuseFailedTries(held, times));
+        }
         return mutex.ops;
+    }
+
+    private boolean wasHeld(LoggedHold early) {
+        Operation call = evidence.callOf(early);
+        return early.how() == EndReason.RELEASED
+                || (call != null && evidence.holdsOf(call).contains(early));
+    }
+
+    /**
+     * If a release was lost with its leader, the lock stays taken until its client resends it or
+     * its session ends, even after the holders that came early have finished.
+     */
+    private void excuseFailedTries(LoggedHold early, PositionTimes times) {
+        Operation acquire = evidence.callOf(early);
+        long fromNanos = acquire == null ? Long.MIN_VALUE : acquire.returnedNanos();
+        for (LoggedHold held : evidence.ledger().holds().getOrDefault(early.lock(), List.of())) {
+            if (held.token() < early.token() && held.ended() > early.ended()) {
+                long toNanos = times.appliedByNanos(held.ended());
+                ops.removeIf(
+                        op ->
+                                op.kind() == MutexOp.Kind.BUSY
+                                        && op.returnedNanos() > fromNanos
+                                        && op.invokedNanos() < toNanos);
+            }
+        }
     }
 
     private void acquire(Operation call) {

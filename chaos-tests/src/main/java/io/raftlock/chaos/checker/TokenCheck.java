@@ -11,17 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A token is the position of its grant, and higher than all earlier tokens of its lock. Holds of a
- * shared lock that begin together have the same token. This must hold in the log and in the answers
- * to clients.
+ * A token is the position of its grant or, for a marked waiter, one that the log has reached by the
+ * end of the hold. It is higher than all earlier tokens of its lock. Holds of a shared lock that
+ * begin together have the same token. This must hold in the log and in the answers to clients.
  */
 final class TokenCheck extends Check {
     TokenCheck() {
         super(
                 3,
                 "tokens",
-                "a token is the position of its grant, unique, and higher than earlier ones of its"
-                        + " lock",
+                "a token comes from the log, is unique, and higher than earlier ones of its lock",
                 "grants");
     }
 
@@ -56,7 +55,7 @@ final class TokenCheck extends Check {
             if (held.how() != EndReason.CANCELLED) {
                 lastWanted = held.token();
             }
-            if (held.token() != held.granted()) {
+            if (held.isMarked() ? held.token() >= held.ended() : held.token() != held.granted()) {
                 findings.add(
                         "the %s was granted at position %d".formatted(held, held.granted()),
                         Violation.NO_TIME,

@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * Assigns the notices of one entry to its commands. A grant has its position as its token. The end
- * of a hold or a wait belongs to the first command that explains it, and is an anomaly if none
- * does.
+ * Assigns the notices of one entry to its commands. A grant names its position. The end of a hold
+ * or a wait belongs to the first command that explains it, and is an anomaly if none does.
  */
 final class EntryNotices {
     /** A refusal, and the position of the last grant before it. */
@@ -35,8 +34,8 @@ final class EntryNotices {
         long lastGrant = 0;
         for (Notice notice : notices) {
             if (notice instanceof Notice.WaiterGranted granted) {
-                lastGrant = granted.token();
-                grants.computeIfAbsent(lastGrant, token -> new ArrayList<>()).add(granted);
+                lastGrant = granted.position();
+                grants.computeIfAbsent(lastGrant, _ -> new ArrayList<>()).add(granted);
             } else if (notice instanceof Notice.HoldEnded ended) {
                 expiries.add(ended);
             } else if (notice instanceof Notice.WaiterRefused refused) {

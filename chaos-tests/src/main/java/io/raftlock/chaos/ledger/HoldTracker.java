@@ -166,6 +166,11 @@ final class HoldTracker {
     }
 
     void waiterRefused(long session, long number, ErrorCode code, long position) {
+        LoggedWait wait = waiting.get(new Asker(session, number));
+        if (wait != null && wait.isMarked() && code == ErrorCode.DENIED) {
+            // It stays in the queue until its client cancels it.
+            return;
+        }
         EndReason how =
                 code == ErrorCode.TOO_MANY_PERMITS ? EndReason.OVERSIZED : EndReason.REFUSED;
         endWait(session, number, position, how);
@@ -189,8 +194,28 @@ final class HoldTracker {
         }
     }
 
-    /** Ends the hold of an owner with a token, if it still exists. */
+    /** Gives the owner's hold of a mutex another token in place of its ticket. */
+    void renewed(Request.RenewTokens renew, long token) {
+        holding.getOrDefault(renew.name().value(), new ArrayList<>())
+                .replaceAll(
+                        held ->
+                                held.token() == renew.token() && held.isMarked()
+                                        ? held.withToken(token)
+                                        : held);
+    }
+
+    /**
+     * Ends the hold of an owner with a token if it still exists, or else the wait with that ticket.
+     */
     void released(Request.Release release, long position) {
+        if (open(release.name()).stream().noneMatch(held -> isReleasedBy(release, held))) {
+            for (long number : List.copyOf(claims(release.session().value()).keySet())) {
+                LoggedWait wait = waiting.get(new Asker(release.session().value(), number));
+                if (wait != null && wait.isMarked() && wait.enqueued() == release.token()) {
+                    endWait(wait.session(), number, position, EndReason.RELEASED);
+                }
+            }
+        }
         end(
                 release.name().value(),
                 held -> isReleasedBy(release, held),

@@ -49,6 +49,7 @@ public final class Ledger {
     private final Map<String, List<LoggedHold>> holdsByLock = new TreeMap<>();
     private final Map<Long, List<LoggedHold>> holdsByCall = new HashMap<>();
     private final Map<String, List<LoggedWait>> waitsByLock = new TreeMap<>();
+    private final Map<String, List<LoggedHold>> earlyHoldsByLock = new TreeMap<>();
     private final List<NumberedCommand> requests;
     private final Map<Long, List<NumberedCommand>> acquiresByCall = new HashMap<>();
     private final Map<Hold, List<NumberedCommand>> releases = new HashMap<>();
@@ -130,6 +131,14 @@ public final class Ledger {
         noteKind(wait);
         if (wait.how() == EndReason.OVERSIZED) {
             oversizedCalls.add(wait.call());
+        }
+        LoggedHold early = wait.asEarlyHold();
+        if (early != null) {
+            add(earlyHoldsByLock, early.lock(), early);
+            holdsByToken.putIfAbsent(new Hold(early.lock(), early.token()), early);
+            if (early.how() == EndReason.RELEASED && early.call() != 0) {
+                add(holdsByCall, early.call(), early);
+            }
         }
     }
 
@@ -222,6 +231,15 @@ public final class Ledger {
     /** Returns the holds of each lock, in the order in which they were granted. */
     public Map<String, List<LoggedHold>> holds() {
         return holdsByLock;
+    }
+
+    /**
+     * Returns the holds of each lock that the log has only as waits with a ticket. Those that ended
+     * with their session were holds only if their callers say so. Each begins and ends at the end
+     * of its wait.
+     */
+    public Map<String, List<LoggedHold>> earlyHolds() {
+        return earlyHoldsByLock;
     }
 
     /** Returns the rules for who could hold a lock at each position. */

@@ -25,6 +25,11 @@ public sealed interface LoggedClaim permits LoggedHold, LoggedWait {
         return claim().lock().mode().kind() != LockMode.Kind.MUTEX;
     }
 
+    /** Whether the claim takes part in early hand-over, so that its token may be a ticket. */
+    default boolean isMarked() {
+        return claim().extras().earlyHandOver() != 0;
+    }
+
     default long session() {
         return claim().session().value();
     }

@@ -36,6 +36,10 @@ public record LoggedHold(
         return new LoggedHold(claim, id, token, granted, ended, how);
     }
 
+    LoggedHold withToken(long newToken) {
+        return new LoggedHold(claim, call, newToken, granted, ended, how);
+    }
+
     LoggedHold endedAt(long position, EndReason end) {
         return new LoggedHold(claim, call, token, granted, position, end);
     }

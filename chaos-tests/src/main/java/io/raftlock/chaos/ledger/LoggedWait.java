@@ -2,6 +2,8 @@ package io.raftlock.chaos.ledger;
 
 import io.raftlock.server.lock.Claim;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A wait in a lock's queue, according to the log.
  *
@@ -14,6 +16,20 @@ import io.raftlock.server.lock.Claim;
 public record LoggedWait(
         Claim claim, long call, long enqueued, int place, long ended, EndReason how)
         implements LoggedClaim {
+    /**
+     * Returns the hold that the caller may have had early, although the log has never granted it,
+     * or null.
+     */
+    @Nullable LoggedHold asEarlyHold() {
+        boolean endsHold =
+                how == EndReason.RELEASED
+                        || how == EndReason.SESSION_CLOSED
+                        || how == EndReason.SESSION_EXPIRED;
+        return isMarked() && endsHold
+                ? new LoggedHold(claim, call, enqueued, ended, ended, how)
+                : null;
+    }
+
     LoggedWait endedAt(long position, EndReason end) {
         return new LoggedWait(claim, call, enqueued, place, position, end);
     }

@@ -308,6 +308,10 @@ final class Replay {
             } else if (outcome.equals(new Outcome.Refused(ErrorCode.NOT_HOLDER))) {
                 holds.notReleased(release, position);
             }
+        } else if (command.request() instanceof Request.RenewTokens renew) {
+            if (outcome instanceof Outcome.Granted granted) {
+                holds.renewed(renew, granted.token());
+            }
         } else if (command.request() instanceof Request.ResizeSemaphore resize) {
             if (outcome instanceof Outcome.Done) {
                 stored.resized(resize, position);

@@ -140,8 +140,8 @@ public final class Sabotage {
                                             List.of(
                                                     "if (sessions.isOpen(session, presence)) {",
                                                     "if (true) {",
-                                                    "request.session())) { keepAlives.ask(request.session(), reply(",
-                                                    "request.session())) { (reply(",
+                                                    "caughtUp(request.session()); } keepAlives.ask(request.session(), reply(",
+                                                    "caughtUp(request.session()); } (reply(",
                                                     "answers.keptAlive(connection, frame, request)));",
                                                     "answers.keptAlive(connection, frame, request))).alive();")))),
                     Map.entry(

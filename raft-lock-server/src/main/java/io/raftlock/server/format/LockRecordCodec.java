@@ -39,6 +39,9 @@ final class LockRecordCodec {
     /** Written instead of a claim's options to refer to a set in an earlier record. */
     private static final int SET_BACK_REFERENCE = 0xFF;
 
+    /** Since format 9, this and the floor may precede the number of waiters. Few locks have one. */
+    private static final int FLOOR_FOLLOWS = Integer.MAX_VALUE;
+
     private static final int NO_HANDOVER = 0;
     private static final int HANDOVER = 1;
     private static final int HANDOVER_WITH_RESERVATION = 2;
@@ -108,6 +111,10 @@ final class LockRecordCodec {
         }
         for (Grant hold : lock.holds()) {
             writeHold(out, lock.name(), hold);
+        }
+        if (lock.floor() != 0) {
+            out.writeInt(FLOOR_FOLLOWS);
+            out.writeLong(lock.floor());
         }
         out.writeInt(lock.waiters().size());
         for (Claim waiter : lock.waiters()) {
@@ -206,7 +213,14 @@ final class LockRecordCodec {
                 SnapshotCodec.readList(
                         isFormatAtLeast(Snapshot.KINDS_FORMAT) ? in.readCount() : 1,
                         () -> readHold(in, name, /* isReplacedReservation= */ false));
-        List<Claim> waiters = SnapshotCodec.readList(in.readCount(), () -> readClaim(in, name));
+        int waiterCount = in.readCount();
+        long floor = 0;
+        if (waiterCount == FLOOR_FOLLOWS && isFormatAtLeast(Snapshot.SAFE_DEFAULTS_FORMAT)) {
+            floor = in.readLong();
+            waiterCount = in.readCount();
+        }
+
+        List<Claim> waiters = SnapshotCodec.readList(waiterCount, () -> readClaim(in, name));
         if (holds.isEmpty() && waiters.isEmpty()) {
             throw new UnreadableException("a lock that nobody holds or waits for");
         }
@@ -223,7 +237,7 @@ final class LockRecordCodec {
         boolean hasLimit =
                 isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
                         && firstRequest.mode().kind() == LockMode.Kind.SEMAPHORE;
-        return new LockRecord(sharedName, holds, waiters, hasLimit ? in.readCount() : 0);
+        return new LockRecord(sharedName, holds, waiters, hasLimit ? in.readCount() : 0, floor);
     }
 
     private Grant readHold(FieldReader in, LockName lock, boolean isReplacedReservation)

@@ -31,6 +31,10 @@ final class OptionsCodec {
     private static final int IN_USE = 32;
 
     private static final int EXTRAS = 64;
+
+    /** Stands for {@link ExtraTerms#MARKED}, which most acquires have. */
+    private static final int MARKED = 128;
+
     private static final int FLAGS_BEFORE_CACHING = MODE | MIN_HOLD | OTHER_LOCKS | UNTIMED;
 
     private OptionsCodec() {}
@@ -49,6 +53,7 @@ final class OptionsCodec {
         LockMode mode = lock.mode();
         AcquireTerms terms = lock.terms();
         boolean hasMode = !mode.equals(LockMode.MUTEX);
+        int extrasFlag = extras.equals(ExtraTerms.MARKED) ? MARKED : extras.isEmpty() ? 0 : EXTRAS;
         out.writeByte(
                 (hasMode ? MODE : 0)
                         | (terms.minHoldMillis() == 0 ? 0 : MIN_HOLD)
@@ -56,7 +61,7 @@ final class OptionsCodec {
                         | (terms.isUntimed() ? UNTIMED : 0)
                         | (terms.isCached() ? CACHED : 0)
                         | (terms.inUse().isEmpty() ? 0 : IN_USE)
-                        | (extras.isEmpty() ? 0 : EXTRAS));
+                        | extrasFlag);
         if (hasMode) {
             out.writeByte(mode.kind().code());
             out.writeInt(mode.permits());
@@ -77,9 +82,10 @@ final class OptionsCodec {
                 out.writeLong(number);
             }
         }
-        if (!extras.isEmpty()) {
-            out.writeByte(extras.values().size());
-            for (ExtraTerm term : extras.values().keySet()) {
+        if (extrasFlag == EXTRAS) {
+            List<ExtraTerm> set = extras.options();
+            out.writeByte(set.size());
+            for (ExtraTerm term : set) {
                 out.writeByte(term.field());
                 out.writeLong(extras.get(term));
             }
@@ -97,6 +103,10 @@ final class OptionsCodec {
 
     /** Reads the options whose flags have already been read. */
     static Options readWithCaching(FieldReader in, int flags) throws IOException {
+        if ((flags & (MARKED | EXTRAS)) == MARKED) {
+            Options others = readWithCaching(in, flags & ~MARKED);
+            return new Options(others.mode(), others.terms(), ExtraTerms.MARKED);
+        }
         return read(in, flags, FLAGS_BEFORE_CACHING | CACHED | IN_USE | EXTRAS);
     }
 

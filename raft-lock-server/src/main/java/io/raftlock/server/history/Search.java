@@ -194,17 +194,26 @@ final class Search {
     private @Nullable HoldRecord successorOf(HoldRecord hold) throws IOException {
         List<HoldRecord> candidates =
                 new ArrayList<>(CurrentHolds.read(log, List.of(hold.name())).holds());
-        try (HoldStore.Cursor holds =
-                recorder.store().scan(hold.name().value(), hold.id(), /* isBackward= */ false)) {
-            for (int count = 0; count < MAX_SUCCESSOR_CANDIDATES && holds.key() != null; count++) {
-                candidates.add(holds.hold());
-                holds.advance();
-            }
+        addNeighbors(hold, /* isBackward= */ false, candidates);
+        if (hold.kind() == HoldRecord.Kind.MUTEX) {
+            // If a failover interrupts a hand-over, the later hold can end first in the log.
+            addNeighbors(hold, /* isBackward= */ true, candidates);
         }
         return candidates.stream()
                 .filter(each -> each.token() >= hold.firstTokenAfter())
                 .min(Comparator.comparingLong(HoldRecord::token))
                 .orElse(null);
+    }
+
+    private void addNeighbors(HoldRecord hold, boolean isBackward, List<HoldRecord> neighbors)
+            throws IOException {
+        try (HoldStore.Cursor holds =
+                recorder.store().scan(hold.name().value(), hold.id(), isBackward)) {
+            for (int count = 0; count < MAX_SUCCESSOR_CANDIDATES && holds.key() != null; count++) {
+                neighbors.add(holds.hold());
+                holds.advance();
+            }
+        }
     }
 
     private void add(HoldRecord hold) {

@@ -21,7 +21,7 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
     /** The placeholder session id of reservations, which are holds without a session. */
     static final SessionId NO_SESSION = new SessionId(0);
 
-    static final Comparator<Claim> ORDER =
+    public static final Comparator<Claim> ORDER =
             Comparator.comparing(Claim::session).thenComparingLong(Claim::number);
 
     public Claim(SessionId session, long number, LockRequest lock) {
@@ -109,6 +109,20 @@ public record Claim(SessionId session, long number, LockRequest lock, ExtraTerms
      */
     long nestedIn() {
         return extras.get(ExtraTerm.NESTED_IN);
+    }
+
+    /** Whether the claim takes part in early hand-over; see {@link Tickets}. */
+    boolean isMarked() {
+        return extras.earlyHandOver() != 0;
+    }
+
+    /** Returns the token that was set aside when this marked claim was queued, or 0. */
+    public long ticket() {
+        return extras.earlyHandOver() > ExtraTerms.NO_TICKET ? extras.earlyHandOver() : 0;
+    }
+
+    Claim withTicket(long ticket) {
+        return new Claim(session, number, lock, extras.with(ExtraTerm.EARLY_HAND_OVER, ticket));
     }
 
     int permits() {

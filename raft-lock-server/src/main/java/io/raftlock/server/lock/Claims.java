@@ -129,10 +129,16 @@ final class Claims {
         awaited.forEach(name -> admitWaiters(position, name));
     }
 
-    /** Ends a wait without a grant. This may unblock other waiters: see {@link #admitWaiters}. */
+    /**
+     * Ends a wait without a grant. This may unblock other waiters: see {@link #admitWaiters}. A
+     * wait with a ticket stays until its client cancels it, because its caller may be using the
+     * lock.
+     */
     void refuseWaiter(Claim claim, Outcome.Refused refusal) {
         Session session = sessions.get(claim.session());
-        stopWaiting(session, claim);
+        if (claim.ticket() == 0) {
+            stopWaiting(session, claim);
+        }
         session.requests().update(claim.number(), refusal);
         if (!rules.isLegacy()) {
             notices.add(new Notice.WaiterRefused(claim.session(), claim.number(), refusal));
@@ -234,7 +240,7 @@ final class Claims {
 
     /** Like {@link #admitWaiters}, but ignores the budget. */
     void admitAllWaiters(LogPosition position, LockName name) {
-        locks.admit(name, next -> grantWaiter(position, next));
+        locks.admit(name, next -> grantInTurn(position, next));
     }
 
     /** Resumes the grants that exceeded the budget of earlier entries. */
@@ -247,17 +253,29 @@ final class Claims {
     }
 
     private Locks.Admission admissionWithinBudget(LogPosition position) {
-        return next -> budget.tryCharge(next) ? grantWaiter(position, next) : null;
+        return next -> budget.tryCharge(next) ? grantInTurn(position, next) : null;
     }
 
     /** Grants a waiter that bypasses the lock sets queued ahead of it. */
     void grantOutOfTurn(LogPosition position, Claim waiter) {
-        locks.grantOutOfTurn(grantWaiter(position, waiter));
+        locks.grantOutOfTurn(grantWaiter(position, waiter, tokenAt(position)));
     }
 
     void stopWaiting(Session session, Claim claim) {
         locks.dequeue(claim);
         session.removeWait(claim);
+    }
+
+    /**
+     * Ends a wait whose owner has used the lock early and released it, before the release of an
+     * earlier holder has reached the log. This says nothing about the claims ahead, because anybody
+     * can guess a ticket.
+     */
+    void endEarlyHold(LogPosition position, Session session, Claim waiter) {
+        reports.ended(grant(waiter, waiter.ticket()), HoldRecord.Outcome.RELEASED);
+        stopWaiting(session, waiter);
+        session.requests().update(waiter.number(), new Outcome.Granted(waiter.ticket(), 0));
+        admitWaiters(position, waiter.name());
     }
 
     /**
@@ -328,8 +346,16 @@ final class Claims {
         locks.releaseAndAdmit(claim, admissionWithinBudget(position));
     }
 
-    private Grant grantWaiter(LogPosition position, Claim waiter) {
-        Grant grant = grant(position, waiter);
+    private Grant grantInTurn(LogPosition position, Claim waiter) {
+        long token =
+                waiter.ticket() == 0
+                        ? tokenAt(position)
+                        : Math.max(waiter.ticket(), locks.get(waiter.name()).floor() + 1);
+        return grantWaiter(position, waiter, token);
+    }
+
+    private Grant grantWaiter(LogPosition position, Claim waiter, long token) {
+        Grant grant = grant(waiter, token);
         Outcome.Granted outcome = new Outcome.Granted(grant.token(), grant.deadlineMillis());
         Session session = sessions.get(waiter.session());
         session.removeWait(waiter);
@@ -338,7 +364,11 @@ final class Claims {
         session.requests().update(waiter.number(), outcome);
         notices.add(
                 new Notice.WaiterGranted(
-                        waiter.session(), waiter.number(), grant.token(), grant.deadlineMillis()));
+                        waiter.session(),
+                        waiter.number(),
+                        token,
+                        grant.deadlineMillis(),
+                        tokenAt(position)));
         return grant;
     }
 
@@ -347,13 +377,17 @@ final class Claims {
      * session.
      */
     Grant grant(LogPosition position, Claim claim) {
+        return grant(claim, tokenAt(position));
+    }
+
+    private Grant grant(Claim claim, long token) {
         long deadlineMillis =
                 claim.lock().maxHoldMillis() == 0 ? 0 : clockMillis + claim.lock().maxHoldMillis();
         long sinceMillis = rules.recordsGrantTimes() ? clockMillis : 0;
         recalls.requestSpareTokens(claim);
         reports.granted(claim);
         recordLease(claim.lock().terms().minHoldMillis());
-        return new Grant(claim, tokenAt(position), sinceMillis, deadlineMillis);
+        return new Grant(claim, token, sinceMillis, deadlineMillis);
     }
 
     /** See {@link Epoch#recordLease}. */

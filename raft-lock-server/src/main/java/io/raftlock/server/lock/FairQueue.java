@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The FIFO queue of one lock's waiters, in log order.
@@ -59,6 +60,22 @@ final class FairQueue {
 
     boolean contains(Owner owner) {
         return waiters.containsKey(owner);
+    }
+
+    /** Returns the owner's wait, or null. */
+    @Nullable Claim of(Owner owner) {
+        Place place = waiters.get(owner);
+        return place == null ? null : place.claim();
+    }
+
+    /** Returns the first waiter that is not skipped, or null. */
+    @Nullable Claim firstExcept(Predicate<Claim> isSkipped) {
+        for (Place place : waiters.values()) {
+            if (!isSkipped.test(place.claim())) {
+                return place.claim();
+            }
+        }
+        return null;
     }
 
     /** Whether any waiter is a lock set. */

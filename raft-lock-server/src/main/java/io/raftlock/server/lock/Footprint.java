@@ -3,6 +3,7 @@ package io.raftlock.server.lock;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.Bytes;
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.KeyResult;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -36,7 +37,7 @@ final class Footprint {
     private static final int RESULT_BYTES = 72;
     private static final int RESULT_KEY_BYTES = 36;
 
-    private static final int LOCK_BYTES = 100;
+    private static final int LOCK_BYTES = 108;
     private static final int SHARED_LOCK_BYTES = 400;
 
     private static final int CLAIM_BYTES = 104;
@@ -44,7 +45,7 @@ final class Footprint {
     private static final int OPTIONS_BYTES = 56;
     private static final int LIST_BYTES = 48;
     private static final int CACHED_HOLD_USE_BYTES = 100;
-    private static final int EXTRA_OPTION_BYTES = 200;
+    private static final int EXTRAS_BYTES = 56;
 
     private static final int HOLD_BYTES = 152;
     private static final int SHARED_HOLD_BYTES = 164;
@@ -187,7 +188,9 @@ final class Footprint {
         if (options.minHoldMillis() != 0 || options.hasCaching() || claim.isLockSet()) {
             total += OPTIONS_BYTES;
         }
-        total += (long) claim.extras().values().size() * EXTRA_OPTION_BYTES;
+        if (!claim.extras().isEmpty() && !claim.extras().equals(ExtraTerms.MARKED)) {
+            total += EXTRAS_BYTES;
+        }
         if (!options.inUse().isEmpty()) {
             total += LIST_BYTES + (long) options.inUse().size() * CACHED_HOLD_USE_BYTES;
         }

@@ -12,7 +12,8 @@ import java.util.Objects;
  * unavailable without a session. A session <i>takes up</i> a reservation by replacing it with a
  * hold of its own.
  *
- * @param token the fencing token, derived from the position of the grant in the log
+ * @param token the fencing token, derived from the position of the grant in the log, or from the
+ *     claim's {@linkplain Tickets ticket}
  * @param sinceMillis when the hold began on the cluster clock; 0 if it is unknown
  * @param deadlineMillis the cluster time from which the leader may end the hold; 0 for never
  * @param spare the range of fencing tokens most recently issued to the client for reacquiring a

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,9 @@ final class Lock {
      */
     private final boolean isFree;
 
+    /** The highest token issued for this mutex. Kept from its first ticket on, and 0 until then. */
+    private final long floor;
+
     /**
      * Creates a mutex.
      *
@@ -50,12 +54,12 @@ final class Lock {
      * @param grant its hold, or null if it is free
      */
     Lock(long sequence, LockName name, @Nullable Grant grant) {
-        this(sequence, name, grant, null, null);
+        this(sequence, name, grant, null, null, 0);
     }
 
     /** Creates a lock that can have several holds. */
     Lock(long sequence, LockName name, SharedHolds holds) {
-        this(sequence, name, null, holds, null);
+        this(sequence, name, null, holds, null, 0);
     }
 
     private Lock(
@@ -63,12 +67,14 @@ final class Lock {
             LockName name,
             @Nullable Grant grant,
             @Nullable SharedHolds holds,
-            @Nullable FairQueue waiters) {
+            @Nullable FairQueue waiters,
+            long floor) {
         this.sequence = sequence;
         this.name = name;
         this.grant = grant;
         this.holds = holds;
         this.waiters = waiters;
+        this.floor = floor == 0 || grant == null ? floor : Math.max(floor, grant.lastToken());
         isFree = grant == null && (holds == null || holds.isEmpty());
     }
 
@@ -78,6 +84,11 @@ final class Lock {
 
     LockName name() {
         return name;
+    }
+
+    /** See {@link Tickets}. */
+    long floor() {
+        return floor;
     }
 
     LockMode.Kind kind() {
@@ -206,6 +217,16 @@ final class Lock {
         return holds == null
                 ? grant != null && grant.claim().owner().equals(owner)
                 : holds.permitsOf(owner) > 0;
+    }
+
+    /** Returns the owner's place in the queue, or null. */
+    @Nullable Claim waitOf(Owner owner) {
+        return waiters == null ? null : waiters.of(owner);
+    }
+
+    /** See {@link FairQueue#firstExcept}. */
+    @Nullable Claim firstWaiterExcept(Predicate<Claim> isSkipped) {
+        return waiters == null ? null : waiters.firstExcept(isSkipped);
     }
 
     boolean isAwaitedBy(Owner owner) {
@@ -345,7 +366,13 @@ final class Lock {
             return with(grant, holds.withUpgrade(claim), waiters);
         }
         FairQueue oldQueue = waiters == null ? new FairQueue(generation) : waiters;
-        return with(grant, holds, oldQueue.add(claim, generation));
+        Lock queued = with(grant, holds, oldQueue.add(claim, generation));
+        return floor == 0 && claim.ticket() != 0 ? queued.withFloor(1) : queued;
+    }
+
+    /** Returns the lock with this floor, or with its holder's last token if that is higher. */
+    Lock withFloor(long newFloor) {
+        return new Lock(sequence, name, grant, holds, waiters, newFloor);
     }
 
     /** Returns the lock without this waiter. */
@@ -398,11 +425,12 @@ final class Lock {
                 name,
                 newGrant,
                 newHolds,
-                queue == null || queue.isEmpty() ? null : queue);
+                queue == null || queue.isEmpty() ? null : queue,
+                floor);
     }
 
     LockRecord toRecord() {
         return new LockRecord(
-                name, grants(), waiters(), holds == null ? 0 : holds.inheritedLimit());
+                name, grants(), waiters(), holds == null ? 0 : holds.inheritedLimit(), floor);
     }
 }

@@ -81,7 +81,7 @@ final class LockCommands {
             case Request.DetachHold request -> reservations.detach(session, request);
             // Turns a reservation back into a session's hold.
             case Request.TakeUp request -> reservations.takeUp(position, session, request);
-            case Request.RenewTokens request -> renewTokens(session, request);
+            case Request.RenewTokens request -> renewTokens(position, session, request);
             case Request.ResizeSemaphore request -> {
                 endExpired(position, command.used());
                 yield storedCommands.resize(position, session, request);
@@ -156,7 +156,7 @@ final class LockCommands {
                 || (!rules.isLegacy() && setPassing.tryBypass(position, claim))) {
             return grantAtOnce(position, session, claim);
         }
-        return enqueueOrRefuse(session, claim, acquire.queue());
+        return enqueueOrRefuse(position, session, claim, acquire.queue());
     }
 
     /**
@@ -176,7 +176,8 @@ final class LockCommands {
         return new Outcome.Granted(grant.token(), grant.deadlineMillis());
     }
 
-    private Outcome enqueueOrRefuse(Session session, Claim claim, boolean mayQueue) {
+    private Outcome enqueueOrRefuse(
+            LogPosition position, Session session, Claim claim, boolean mayQueue) {
         if (!mayQueue) {
             claims.reports().failed(claim);
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
@@ -192,8 +193,11 @@ final class LockCommands {
         if (deadlock != null) {
             return deadlock;
         }
-        session.addWait(claim);
-        return new Outcome.Queued(locks.enqueue(claim));
+        // Shrinking a semaphore can refuse the wait of a permit's holder, so that gets no ticket.
+        boolean getsTicket = claim.isMarked() && !session.ownerMayHoldPermits(claim);
+        Claim waiter = getsTicket ? claim.withTicket(claims.tokenAt(position)) : claim;
+        session.addWait(waiter);
+        return new Outcome.Queued(locks.enqueue(waiter));
     }
 
     private Outcome cancelAcquire(
@@ -221,17 +225,28 @@ final class LockCommands {
 
     private Outcome release(LogPosition position, Session session, Request.Release release) {
         Grant hold = findHold(release.name(), session, release.owner(), release.token());
-        if (hold == null) {
+        if (hold != null) {
+            claims.endHold(position, session, hold.claim(), HoldRecord.Outcome.RELEASED);
+            return new Outcome.Released();
+        }
+        Claim waiter = Tickets.waitReleasedBy(release, locks.find(release.name()));
+        if (waiter == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        claims.endHold(position, session, hold.claim(), HoldRecord.Outcome.RELEASED);
+        claims.endEarlyHold(position, session, waiter);
         return new Outcome.Released();
     }
 
-    private Outcome renewTokens(Session session, Request.RenewTokens renew) {
+    private Outcome renewTokens(LogPosition position, Session session, Request.RenewTokens renew) {
         Grant hold = findHold(renew.name(), session, renew.owner(), renew.token());
         if (hold == null) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        if (hold.claim().ticket() != 0 && !hold.hasDeadline()) {
+            // After a long wait, the client trades its old ticket for a current token.
+            long token = claims.tokenAt(position);
+            locks.replace(hold, new Grant(hold.claim(), token, hold.sinceMillis(), 0));
+            return new Outcome.Granted(token, 0);
         }
         recalls.requestSpareTokens(hold.claim());
         return new Outcome.Granted(hold.token(), hold.deadlineMillis());

@@ -14,12 +14,13 @@ import java.util.List;
  * @param inheritedLimit the permit count that a semaphore inherited from its oldest claim when its
  *     {@link SemaphoreLimit} was deleted; otherwise 0. It applies while the semaphore stays in use,
  *     and must be stored because the claims may declare different counts
+ * @param floor see {@link Tickets}; 0 unless the lock has had a waiter with a ticket
  */
 public record LockRecord(
-        LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit) {
+        LockName name, List<Grant> holds, List<Claim> waiters, int inheritedLimit, long floor) {
 
     public LockRecord(LockName name, List<Grant> holds, List<Claim> waiters) {
-        this(name, holds, waiters, 0);
+        this(name, holds, waiters, 0, 0);
     }
 
     public LockRecord(LockName name, Grant hold, List<Claim> waiters) {

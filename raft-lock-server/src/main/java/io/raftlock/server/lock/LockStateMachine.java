@@ -38,6 +38,7 @@ public final class LockStateMachine {
     private final Inventory inventory;
     private final HoldReports reports;
     private final KeyReads keyReads;
+    private final Tickets tickets;
     private final Claims claims;
     private final LockCommands lockCommands;
     private final SessionCommands sessionCommands;
@@ -88,6 +89,7 @@ public final class LockStateMachine {
         sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
         keyReads = new KeyReads(sessions, access, locks, lockCommands.keys());
         inventory = new Inventory(sessions, locks, access);
+        tickets = new Tickets(sessions, locks, access);
         for (SessionRecord saved : snapshot.sessions()) {
             String client = access.clientName(saved.user(), saved.metadata());
             sessions.add(
@@ -218,6 +220,11 @@ public final class LockStateMachine {
     /** Returns the read-only queries on Redis keys. */
     public KeyReads keyReads() {
         return keyReads;
+    }
+
+    /** Returns the queries for early hand-over. Use only during a read of the state. */
+    public Tickets tickets() {
+        return tickets;
     }
 
     public KeyLimits keyLimits() {

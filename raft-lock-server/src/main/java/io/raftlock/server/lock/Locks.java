@@ -435,7 +435,7 @@ final class Locks {
     void restore(LockRecord saved) {
         Claim anyClaim =
                 saved.holds().isEmpty() ? saved.waiters().get(0) : saved.holds().get(0).claim();
-        Lock lock = newFreeLock(saved.name(), anyClaim);
+        Lock lock = newFreeLock(saved.name(), anyClaim).withFloor(saved.floor());
         if (saved.inheritedLimit() != 0) {
             lock = lock.resize(saved.inheritedLimit(), true);
         } else if (lock.kind() == LockMode.Kind.LATCH

@@ -22,9 +22,19 @@ public sealed interface Notice {
         }
     }
 
-    /** The queued acquire with this request number was granted. */
-    record WaiterGranted(SessionId session, long number, long token, long deadlineMillis)
+    /**
+     * The queued acquire with this request number was granted.
+     *
+     * @param position the token of the log position of the grant. It is the hold's token too,
+     *     unless the waiter had a ticket
+     */
+    record WaiterGranted(
+            SessionId session, long number, long token, long deadlineMillis, long position)
             implements Notice {
+        public WaiterGranted(SessionId session, long number, long token, long deadlineMillis) {
+            this(session, number, token, deadlineMillis, token);
+        }
+
         @Override
         public Kind kind() {
             return Kind.WAITER_GRANTED;

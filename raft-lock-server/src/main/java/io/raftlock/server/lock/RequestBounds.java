@@ -30,7 +30,9 @@ final class RequestBounds {
     static boolean areValidExtras(LockRequest request, ExtraTerms extras) {
         // HAND_OFF is a flag. Passing a lock between a client's callers requires caching it.
         long handOff = extras.get(ExtraTerm.HAND_OFF);
-        return handOff == 0 || (handOff == 1 && request.terms().isCached());
+        long mark = extras.earlyHandOver();
+        return (handOff == 0 || (handOff == 1 && request.terms().isCached()))
+                && (mark == 0 || (mark == ExtraTerms.NO_TICKET && request.allowsEarlyHandOver()));
     }
 
     private static boolean isSingleLockWithoutMinHold(LockRequest request) {

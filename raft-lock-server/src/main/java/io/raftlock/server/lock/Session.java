@@ -1,6 +1,7 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
@@ -61,6 +62,8 @@ final class Session {
      * of callers inside the client.
      */
     private int proxyCount;
+
+    private int semaphoreHoldCount;
 
     Session(
             SessionId id,
@@ -178,6 +181,7 @@ final class Session {
     void addHold(Claim claim) {
         Invariant.check(holds.add(claim), "a request must have only one claim");
         holdsByOwner.added(claim);
+        semaphoreHoldCount += isOfSemaphore(claim) ? 1 : 0;
         proxyCount += claim.isProxy() ? 1 : 0;
         usage.add(Quota.Resource.LOCKS, claim.lockCount());
         if (!waits.isEmpty()) {
@@ -188,6 +192,7 @@ final class Session {
     void removeHold(Claim claim) {
         Invariant.check(holds.remove(claim), "a hold must be known to its session");
         holdsByOwner.removed(claim);
+        semaphoreHoldCount -= isOfSemaphore(claim) ? 1 : 0;
         usage.add(Quota.Resource.LOCKS, -claim.lockCount());
         recalls.holdEnded(claim.number());
         proxyCount -= claim.isProxy() ? 1 : 0;
@@ -229,6 +234,15 @@ final class Session {
     /** Whether the claim's owner holds any lock. */
     boolean ownerHoldsAnyLock(Claim claim) {
         return holdsByOwner.hasAny(claim);
+    }
+
+    /** Whether the claim's owner may hold permits of a semaphore. */
+    boolean ownerMayHoldPermits(Claim claim) {
+        return semaphoreHoldCount > 0 && ownerHoldsAnyLock(claim);
+    }
+
+    private static boolean isOfSemaphore(Claim claim) {
+        return claim.lock().mode().kind() == LockMode.Kind.SEMAPHORE;
     }
 
     /** Returns a copy of the holds, in request order. */

@@ -192,9 +192,10 @@ final class SetRounds {
     }
 
     /**
-     * Whether the hold keeps the round open. The first round lasts as long as the holds that
-     * predate it. A later round exists to let one caller finish: the one whose request began the
-     * round. It therefore admits only new requests, not those already queued.
+     * Whether the hold keeps the round open. The first round lasts as long as the holds whose
+     * tokens predate it, which includes those of earlier waiters with tickets. A later round exists
+     * to let one caller finish: the one whose request began the round. It therefore admits only new
+     * requests, not those already queued.
      */
     private static boolean keepsRoundOpen(SetPass round, Grant hold, boolean isNewRequest) {
         return round.pauseMillis() == 0

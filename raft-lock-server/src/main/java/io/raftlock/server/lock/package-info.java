@@ -31,6 +31,7 @@
  *       and {@link Grant}.
  *   <li>{@link HoldDeadlines} and {@link AwaitedDeadlines} find the holds that have reached their
  *       time limit.
+ *   <li>{@link Tickets} fix the token of a waiter, so that the leader can hand a lock over early.
  * </ul>
  *
  * <h2>The lock table</h2>

@@ -52,6 +52,7 @@ final class AdministrativeRequests {
     private final CommonFormat format;
     private final ClientQuotas quotas;
     private final Answers answers;
+    private final EarlyGrants earlyGrants;
 
     AdministrativeRequests(
             Administration administration,
@@ -59,13 +60,15 @@ final class AdministrativeRequests {
             ReplicatedLog log,
             CommonFormat format,
             ClientQuotas quotas,
-            Answers answers) {
+            Answers answers,
+            EarlyGrants earlyGrants) {
         this.quotas = quotas;
         this.administration = administration;
         this.permissions = permissions;
         this.log = log;
         this.format = format;
         this.answers = answers;
+        this.earlyGrants = earlyGrants;
     }
 
     /** Serves a request that needs the right to administer the cluster. */
@@ -200,9 +203,11 @@ final class AdministrativeRequests {
             if (!checkCanPropose(command)) {
                 return;
             }
+            earlyGrants.suspend();
             log.propose(
                     command,
                     verdict -> {
+                        earlyGrants.resume();
                         if (verdict instanceof Verdict.Done done
                                 && done.outcome() instanceof Outcome.Overtaken) {
                             // Another request has made the same change.

@@ -25,6 +25,11 @@ import java.util.function.Function;
 
 /** Builds and sends the responses to clients. For use by any thread, except where noted. */
 final class Answers {
+    static final Response.Refused RIGHT_REVOKED =
+            new Response.Refused(
+                    ErrorCode.DENIED,
+                    "the user lost the right to acquire the lock while waiting for it: ask an administrator to grant it again");
+
     private final NodeFacts facts;
     private final ReplicatedLog log;
     private final NodeClock clock;
@@ -105,6 +110,11 @@ final class Answers {
                                 number, holding.hold().token(), holding.hold().deadlineMillis()));
             } else if (claim instanceof ClaimState.Gone) {
                 endedAcquireNumbers.add(number);
+            } else if (state.tickets().isDenied(request.session(), number)) {
+                connection.add(
+                        new ResponseFrame(
+                                ResponseFrame.PUSH,
+                                new Response.WaitRefused(number, RIGHT_REVOKED)));
             }
         }
         long clockMillis = clock.clusterMillis();

@@ -37,6 +37,19 @@ final class ConnectedSessions implements LastHeard {
         return presence != null && presence.hasLeft(connection);
     }
 
+    /** Notes that the session has no release left that only an earlier leader has seen. */
+    void caughtUp(SessionId session) {
+        SessionPresence presence = presences.get(session);
+        if (presence != null) {
+            presence.isCaughtUp = true;
+        }
+    }
+
+    boolean isCaughtUp(SessionId session) {
+        SessionPresence presence = presences.get(session);
+        return presence != null && presence.isCaughtUp;
+    }
+
     /** Attaches the session to the connection, replacing its previous connection. */
     SessionPresence attach(SessionId session, ClientConnection connection) {
         long leaderNanos = clock.leaderNanos();

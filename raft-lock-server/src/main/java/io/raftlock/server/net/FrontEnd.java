@@ -232,6 +232,7 @@ public final class FrontEnd {
      */
     void leaderStarted(long term) {
         uncollected.leaderStarted(term);
+        router.locks().earlyGrants().leaderStarted();
         announceTerm(term);
     }
 

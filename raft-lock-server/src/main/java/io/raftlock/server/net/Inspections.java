@@ -31,6 +31,7 @@ final class Inspections {
     private final Administration administration;
     private final Answers answers;
     private final AcquireTimes acquireTimes;
+    private final EarlyGrants earlyGrants;
     private volatile LongConsumer listReadObserver = nanos -> {};
     private volatile HistorySource history = HistorySource.NONE;
 
@@ -40,13 +41,14 @@ final class Inspections {
             Permissions permissions,
             Administration administration,
             Answers answers,
-            AcquireTimes acquireTimes) {
+            LockRequests locks) {
         this.log = log;
         this.clock = clock;
         this.permissions = permissions;
         this.administration = administration;
         this.answers = answers;
-        this.acquireTimes = acquireTimes;
+        acquireTimes = locks.times();
+        earlyGrants = locks.earlyGrants();
         reads = new ConfirmedReads(log, answers);
     }
 
@@ -83,8 +85,21 @@ final class Inspections {
                     answer.run();
                     return null;
                 };
-        if (!reads.submit(new ConfirmedReads.Read(connection, frame.callId(), read))) {
-            connection.send(frame.callId(), TOO_MANY);
+        Runnable submit =
+                () -> {
+                    if (!reads.submit(new ConfirmedReads.Read(connection, frame.callId(), read))) {
+                        connection.send(frame.callId(), TOO_MANY);
+                    }
+                };
+        switch (frame.request()) {
+            case Request.DescribeCaller _ -> submit.run();
+            case Request.Describe query ->
+                    earlyGrants.afterReleases(connection, query.name(), submit);
+            case Request.DescribeLock query ->
+                    earlyGrants.afterReleases(connection, query.name(), submit);
+            case Request.InspectLock query ->
+                    earlyGrants.afterReleases(connection, query.name(), submit);
+            case Request _ -> earlyGrants.afterReleases(connection, null, submit);
         }
     }
 
@@ -203,7 +218,11 @@ final class Inspections {
         private Response describe(LockName lock, Function<LockDescription, Response> description) {
             Response refusal = refusalIfDenied(lock);
             return refusal == null
-                    ? log.read(state -> description.apply(new LockDescription(state)))
+                    ? log.read(
+                            state ->
+                                    description.apply(
+                                            new LockDescription(
+                                                    state, earlyGrants.isInDoubt(state, lock))))
                     : refusal;
         }
     }

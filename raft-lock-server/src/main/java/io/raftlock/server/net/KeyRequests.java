@@ -49,6 +49,7 @@ final class KeyRequests {
         // Check the state before the leadership confirmation as well as after it, so that
         // acquiring a free key does not wait for the confirmation.
         if (log.read(state -> resultIfReadOnly(state, request) == null)
+                || locks.earlyGrants().awaitsHolder(request.transaction().keys())
                 || !reads.submit(
                         new ConfirmedReads.Read(
                                 connection,
@@ -96,11 +97,12 @@ final class KeyRequests {
     }
 
     void readVersions(ClientConnection connection, long callId, Request.ReadVersions request) {
-        if (!reads.submit(
-                new ConfirmedReads.Read(
-                        connection,
-                        callId,
-                        () -> log.read(state -> versions(connection, request, state))))) {
+        if (locks.earlyGrants().awaitsHolder(request.names())
+                || !reads.submit(
+                        new ConfirmedReads.Read(
+                                connection,
+                                callId,
+                                () -> log.read(state -> versions(connection, request, state))))) {
             connection.send(callId, Answers.refused(ErrorCode.BUSY));
         }
     }

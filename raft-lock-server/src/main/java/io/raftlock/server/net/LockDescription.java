@@ -15,7 +15,11 @@ final class LockDescription {
 
     private final LockStateMachine state;
 
-    LockDescription(LockStateMachine state) {
+    /** See {@link EarlyGrants#isInDoubt}. */
+    private final boolean isInDoubt;
+
+    LockDescription(LockStateMachine state, boolean isInDoubt) {
+        this.isInDoubt = isInDoubt;
         this.state = state;
     }
 
@@ -30,7 +34,8 @@ final class LockDescription {
                                         state.client(hold.claim().session()),
                                         hold.claim().lock().metadata(),
                                         state.waiterCount(name),
-                                        hold.lastToken()))
+                                        hold.lastToken(),
+                                        isInDoubt))
                 .orElseGet(Response.LockFree::new);
     }
 
@@ -53,7 +58,8 @@ final class LockDescription {
                                         Page.truncate(lock.holders()),
                                         lock.holderCount(),
                                         Page.truncate(lock.waiters()),
-                                        lock.waiterCount()))
+                                        lock.waiterCount(),
+                                        isInDoubt))
                 .orElseGet(Response.LockFree::new);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftlock.server.net;
 
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
@@ -27,10 +28,6 @@ import java.util.function.Function;
  * delivered on the apply thread.
  */
 final class LockRequests {
-    private static final Response.Refused RIGHT_REVOKED =
-            new Response.Refused(
-                    ErrorCode.DENIED,
-                    "the user lost the right to acquire the lock while waiting for it: ask an administrator to grant it again");
 
     private final ReplicatedLog log;
     private final CommonFormat format;
@@ -41,6 +38,7 @@ final class LockRequests {
     private final MemoryGuard memory;
 
     private final DeferredTries deferredTries;
+    private final EarlyGrants earlyGrants;
     private final Answers answers;
     private final UncollectedAcquires uncollectedAcquires;
     private final NodeClock clock;
@@ -76,7 +74,12 @@ final class LockRequests {
         clock = answers.clock();
         times = new AcquireTimes(clock);
         uncollectedAcquires = answers.uncollectedAcquires();
+        earlyGrants = new EarlyGrants(log, sessions, clock);
         deferredTries = new DeferredTries(log, sessions, facts.limits().deferredTries());
+    }
+
+    EarlyGrants earlyGrants() {
+        return earlyGrants;
     }
 
     AcquireTimes times() {
@@ -85,8 +88,7 @@ final class LockRequests {
 
     /** Called after entries have been applied, and when this node becomes the leader. */
     void stateChanged() {
-        mayHaveCachedLocks =
-                log.read(
+        log.read(
                         state -> {
                             quotas.setTable(state.quotas().table());
                             memory.observe(state);
@@ -94,8 +96,10 @@ final class LockRequests {
                             // The replicated limits also record the longest TTL seen so far.
                             // That value is not a setting, so leave it out of the comparison.
                             areKeyLimitsSet = state.keyLimits().withLongest(0).equals(keyLimits);
-                            return state.cachedCount() > 0;
-                        });
+                            mayHaveCachedLocks = state.cachedCount() > 0;
+                            return earlyGrants.stateChanged(state);
+                        })
+                .forEach(ClientConnection::flushNow);
     }
 
     /**
@@ -108,13 +112,17 @@ final class LockRequests {
 
     /** Handles a request from a connection that is attached to the request's session. */
     void handle(ClientConnection connection, long callId, Request.Numbered request) {
-        Command.Numbered command = Command.of(request);
+        Command.Numbered command = Command.of(withoutUnusableMark(request));
         Response.Refused refusal = format.refusalIfUnsupported(command);
         if (refusal != null && refusal.code() == ErrorCode.BUSY) {
             // The format is about to rise, so this refusal is not final.
             connection.send(callId, refusal);
         } else if (refusal != null) {
             refuse(connection, callId, command, refusal);
+        } else if (isTryInDoubt(request)) {
+            connection.send(callId, Answers.refused(ErrorCode.BUSY));
+        } else if (request instanceof Request.Release release) {
+            release(connection, callId, command, release);
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(connection, callId, command, acquire);
         } else if (command.request() instanceof Request.Transact transact) {
@@ -123,6 +131,42 @@ final class LockRequests {
         } else {
             memory.offer(command, verdict -> answer(connection, callId, command, verdict));
         }
+    }
+
+    /** An older format has no tickets, and the leader cancels HTTP acquires on its own. */
+    private Request.Numbered withoutUnusableMark(Request.Numbered request) {
+        return request instanceof Request.Acquire acquire
+                        && acquire.extras().earlyHandOver() != 0
+                        && (!format.supports(ExtraTerm.EARLY_HAND_OVER.format())
+                                || HttpNumbers.isAcquire(acquire.number(), acquire.lock()))
+                ? acquire.extras().with(ExtraTerm.EARLY_HAND_OVER, 0).addTo(acquire)
+                : request;
+    }
+
+    /** Whether the request could find a lock taken that all its users have released. */
+    private boolean isTryInDoubt(Request.Numbered request) {
+        return request instanceof Request.Transact transact
+                ? earlyGrants.awaitsHolder(transact.transaction().keys())
+                : request instanceof Request.Acquire acquire
+                        && !acquire.queue()
+                        && earlyGrants.awaitsHolder(acquire.lock().names());
+    }
+
+    private void release(
+            ClientConnection connection,
+            long callId,
+            Command.Numbered command,
+            Request.Release release) {
+        // Offered first, so that whatever the next holder does follows it in the log.
+        memory.offer(
+                command,
+                verdict -> {
+                    if (!(verdict instanceof Verdict.Done)) {
+                        earlyGrants.dropped(release);
+                    }
+                    answer(connection, callId, command, verdict);
+                });
+        earlyGrants.released(release);
     }
 
     /**
@@ -296,7 +340,7 @@ final class LockRequests {
         return new Response.WaitRefused(
                 refused.number(),
                 refused.why().code() == ErrorCode.DENIED
-                        ? RIGHT_REVOKED
+                        ? Answers.RIGHT_REVOKED
                         : Answers.refused(refused.why()));
     }
 

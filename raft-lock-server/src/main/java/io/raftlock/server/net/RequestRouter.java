@@ -70,15 +70,20 @@ public final class RequestRouter {
                         permissions,
                         quotas,
                         memory);
-        adminRequests =
-                new AdministrativeRequests(
-                        administration, permissions, log, format, quotas, answers);
         locks =
                 new LockRequests(
                         log, format, permissions, quotas, memory, sessions, answers, facts);
+        adminRequests =
+                new AdministrativeRequests(
+                        administration,
+                        permissions,
+                        log,
+                        format,
+                        quotas,
+                        answers,
+                        locks.earlyGrants());
         keys = new KeyRequests(log, permissions, locks, answers);
-        inspections =
-                new Inspections(log, clock, permissions, administration, answers, locks.times());
+        inspections = new Inspections(log, clock, permissions, administration, answers, locks);
     }
 
     Inspections inspections() {

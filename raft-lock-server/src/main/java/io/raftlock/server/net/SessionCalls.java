@@ -207,6 +207,9 @@ final class SessionCalls {
                             "a keep-alive can ask about at most %d requests"
                                     .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
         } else if (checkAttached(connection, callId, request.session())) {
+            if (request.isCaughtUp()) {
+                sessions.caughtUp(request.session());
+            }
             keepAlives.ask(
                     request.session(),
                     reply(

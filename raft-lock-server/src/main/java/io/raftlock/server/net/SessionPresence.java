@@ -10,6 +10,12 @@ final class SessionPresence {
     private volatile @Nullable ClientConnection connection;
     private volatile long lastHeardNanos;
 
+    /**
+     * See {@link io.raftlock.protocol.Request.KeepAlive#isCaughtUp}. Holds for the rest of the
+     * term.
+     */
+    volatile boolean isCaughtUp;
+
     /** The number of the client's latest move that has attached the session. */
     private long move;
 

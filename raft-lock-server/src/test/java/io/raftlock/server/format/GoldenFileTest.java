@@ -2,8 +2,16 @@ package io.raftlock.server.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.protocol.ClientMetadata;
+import io.raftlock.protocol.ExtraTerms;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 
@@ -63,6 +71,30 @@ class GoldenFileTest {
         assertHasItsBytes("snapshot-9", Samples.withSafeDefaults());
     }
 
+    @Test
+    void ticketsAndTheFloorHaveTheirBytes() throws IOException, DamagedSnapshotException {
+        LockStateMachine machine =
+                new LockStateMachine(Snapshot.empty(Snapshot.SAFE_DEFAULTS_FORMAT));
+        Command open =
+                new Command.OpenSession(
+                        new SessionSecret(1, 2), 1_000, new ClientMetadata("c", "host", 1));
+        SessionId session =
+                ((Outcome.SessionOpened)
+                                machine.apply(1, new Entry(5, List.of(open))).outcomes().get(0))
+                        .session();
+        Command holder = markedAcquire(session, 1);
+        machine.apply(2, new Entry(5, List.of(holder, markedAcquire(session, 2))));
+
+        assertThat(machine.snapshot().locks().get(0).floor()).isEqualTo(2 << 12);
+        assertHasItsBytes("command-marked", holder);
+        assertHasItsBytes("snapshot-9-tickets", machine.snapshot());
+    }
+
+    private static Command markedAcquire(SessionId session, long number) {
+        LockRequest lock = new LockRequest(new LockName("a"), number, 0, "");
+        return Command.of(new Request.Acquire(session, number, 0, true, lock, ExtraTerms.MARKED));
+    }
+
     private static void assertHasItsBytes(String name, Command command) throws IOException {
         Entry entry = new Entry(1_000, List.of(command));
         byte[] golden = golden(name, EntryCodec.encode(entry));
@@ -108,9 +140,9 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        // Beside those of the kinds: nine formats of snapshots, and two files each with proxies
-        // and counts.
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 9L + 4;
+        // Beside those of the kinds: nine formats of snapshots, and two files each with proxies,
+        // counts and tickets.
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 9L + 6;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

@@ -335,7 +335,7 @@ final class Samples {
         locks.add(new LockRecord(x, heldSet, waitingSet));
         locks.add(new LockRecord(y, heldSet, waitingSet));
         locks.add(new LockRecord(r, takenUp, List.of()));
-        locks.add(new LockRecord(s, List.of(permit), List.of(), 7));
+        locks.add(new LockRecord(s, List.of(permit), List.of(), 7, 0));
         LockName k = new LockName("k");
         Claim ofKey = new Claim(new SessionId(0), 0, new LockRequest(k, 0, 0, "Redis key"));
         Handover value = Handover.ofKey("redis", VALUE);

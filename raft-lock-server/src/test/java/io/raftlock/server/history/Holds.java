@@ -20,12 +20,22 @@ final class Holds {
     /** Returns a hold that was granted in the previous entry. */
     static HoldRecord hold(
             long index, String name, long beganMillis, long endedMillis, Outcome outcome) {
+        return hold(index, position(index - 1), name, beganMillis, endedMillis, outcome);
+    }
+
+    static HoldRecord hold(
+            long index,
+            long token,
+            String name,
+            long beganMillis,
+            long endedMillis,
+            Outcome outcome) {
         return new HoldRecord(
                 new HoldRecord.Id(position(index), 0),
                 new LockName(name),
                 HoldRecord.Kind.MUTEX,
-                position(index - 1),
-                position(index - 1),
+                token,
+                token,
                 new SessionId(index),
                 new ClientMetadata("job", "host", 1),
                 "",

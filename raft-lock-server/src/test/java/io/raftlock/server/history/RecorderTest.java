@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.File;
 import java.io.IOException;
@@ -189,6 +191,27 @@ class RecorderTest {
         assertThat(find(new HistoryQuery("", true, 0, 0, "", stale.token(), false)))
                 .extracting(HoldRecord::id)
                 .containsExactly(next.id(), stale.id());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextHoldIsFoundByItsTicketEvenIfItEndedFirst(boolean endsFirst) throws IOException {
+        index = 10;
+        HoldRecord before = endWithToken(Holds.position(2), Outcome.RELEASED);
+        HoldRecord early = endsFirst ? endWithToken(Holds.position(4), Outcome.RELEASED) : before;
+        HoldRecord stale = endWithToken(Holds.position(3), Outcome.SESSION_EXPIRED);
+        HoldRecord next = endsFirst ? early : endWithToken(Holds.position(4), Outcome.RELEASED);
+        endWithToken(Holds.position(5), Outcome.RELEASED);
+
+        assertThat(find(new HistoryQuery("", true, 0, 0, "", stale.token(), false)))
+                .extracting(HoldRecord::id)
+                .containsExactlyInAnyOrder(next.id(), stale.id());
+    }
+
+    private HoldRecord endWithToken(long token, Outcome outcome) throws IOException {
+        HoldRecord hold = hold(++index, token, "a", clockMillis, ++clockMillis, outcome);
+        keeper.current().record(entry(index, term, clockMillis, hold));
+        return hold;
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.raftlock.server.simulation.Violation.require;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.SessionState;
+import io.raftlock.client.TokenStatus;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
@@ -68,6 +69,7 @@ final class Beliefs {
         boolean isExclusive = added.call.isExclusive;
         long last = (isExclusive ? highestTokens : exclusiveTokens).getOrDefault(name, 0L);
         require(added.token > last, "%s comes after token %d", added, last);
+        added.previousToken = last;
         highestTokens.merge(name, added.token, Math::max);
         if (isExclusive) {
             exclusiveTokens.put(name, added.token);
@@ -142,9 +144,13 @@ final class Beliefs {
         /** The latest end that {@code remaining()} has named, in true time. */
         private long promisedUntilNanos;
 
+        /** The token that a program was last given for the lock before this one, or 0. */
+        long previousToken;
+
         private boolean isFromCache;
         private boolean isExtending;
         private boolean wasExtended;
+        private boolean hadDeadline;
 
         private Belief(Call call, long token, Supplier<Duration> remaining) {
             this.call = call;
@@ -157,7 +163,12 @@ final class Beliefs {
             SessionId session = call.program.client.sessionId().orElse(null);
             require(session != null, "%s is granted without a session", this);
             Grant grant = world.history.grantOf(session, call.names, call.metadata, token);
-            require(grant != null, "the log has not granted %s", this);
+            if (grant == null) {
+                return findWait(session);
+            }
+            if (world.history.wasRenewed(grant.claim())) {
+                world.count(Feature.RENEWED_TICKET);
+            }
             isFromCache = token != grant.token();
             if (isFromCache) {
                 world.count(Feature.CACHED_TAKE);
@@ -165,6 +176,19 @@ final class Beliefs {
                         .taken(call, this, lastFrameSteps.getOrDefault(call.program.process, 0L));
             }
             return grant.claim();
+        }
+
+        /** A grant may precede its entry, if everybody ahead has let go. */
+        private Claim findWait(SessionId session) {
+            Claim waiter = world.history.waitWithTicket(session, token);
+            require(
+                    waiter != null && waiter.lock().metadata().equals(call.metadata),
+                    "the log has not granted %s",
+                    this);
+            List<Claim> overtaken = world.history.unreleasedAhead(waiter);
+            require(overtaken.isEmpty(), "%s overtakes %s", this, overtaken);
+            world.count(Feature.EARLY_GRANT);
+            return waiter;
         }
 
         private Numbered numbered(Claim of) {
@@ -189,12 +213,12 @@ final class Beliefs {
                 // Who has not heard of a forced release with a grace period can rely on its token
                 // alone.
                 require(
-                        world.history.isHeld(claim) || recalls().isOvertaken(claim),
+                        world.history.isHeld(claim, token) || recalls().isOvertaken(claim),
                         "%s is believed, and the log has ended it",
                         this);
             } else if (isPromised()) {
                 require(
-                        world.history.isHeld(claim) || isTakenAway(),
+                        world.history.isHeld(claim, token) || isTakenAway(),
                         "%s ends before remaining() said",
                         this);
             }
@@ -246,6 +270,30 @@ final class Beliefs {
             return remaining == null ? isPromised() : !remaining.get().isZero();
         }
 
+        /** Whether the hold may have been granted early. */
+        boolean hasTicket() {
+            return claim != null && claim.ticket() != 0;
+        }
+
+        /** Checks what a validation says of a hold with a ticket that has lasted throughout. */
+        void checkValidated(TokenStatus status) {
+            require(
+                    status == TokenStatus.CURRENT
+                            || isTakenAway()
+                            || (status == TokenStatus.UNKNOWN && world.mayHaveDroppedRelease),
+                    "%s is called %s",
+                    this,
+                    status);
+        }
+
+        /** Checks that the cluster may refuse to extend the hold. */
+        void checkMayHaveEnded() {
+            require(
+                    !hasTicket() || hadDeadline || isTakenAway() || !current.contains(this),
+                    "%s is said to have ended before its extension",
+                    this);
+        }
+
         void checkIsUpgradeOf(Belief read) {
             require(
                     read.isTakenAway() || world.history.wasUpgrade(claim),
@@ -256,6 +304,7 @@ final class Beliefs {
         /** An extension may also shorten the hold. */
         void extending(boolean isUnderWay) {
             isExtending = isUnderWay;
+            hadDeadline |= !isUnderWay;
             wasExtended = true;
             promisedUntilNanos = 0;
         }
@@ -279,6 +328,9 @@ final class Beliefs {
                         !isInLog() || claim.lock().terms().isCached(),
                         "%s is released, and the log still has it",
                         this);
+                if (hasTicket() && world.history.wasReleasedAsWait(claim)) {
+                    world.count(Feature.RELEASE_BEFORE_GRANT);
+                }
             } else if (failure instanceof LockLostException lost
                     && lost.reason() == LossReason.NO_LONGER_HELD) {
                 require(

@@ -15,6 +15,7 @@ import io.raftlock.client.internal.base.HandOffLimit;
 import io.raftlock.protocol.LockName;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -81,7 +82,7 @@ final class Call {
         boolean isOwn = world.chance.percent(world.schedule.workload().cachedPercent);
         int number =
                 (isOwn ? program.process.number : (int) world.chance.between(0, 59))
-                        % world.locks.size();
+                        % Math.min(world.locks.size(), world.isHot() ? 2 : Integer.MAX_VALUE);
         Feature kind = world.chance.oneOf(world.schedule.workload().kindsOf(number));
         // Some take the lock for one of another kind.
         boolean isMistaken = world.chance.percent(1);
@@ -146,10 +147,10 @@ final class Call {
         Schedule.Workload workload = world.schedule.workload();
         if (isSingleMutex() && chance.percent(workload.cachedPercent)) {
             cache();
-        } else {
+        } else if (!world.isHot() || chance.percent(10)) {
             limitHold(isSingleMutex() && workload.hasReservations());
         }
-        if (chance.percent(50)) {
+        if (chance.percent(world.isHot() ? 30 : 50)) {
             longest = chance.percent(30) ? Duration.ZERO : chance.duration(1, 1_500);
             failsIfUnavailable = chance.percent(30);
             options = failsIfUnavailable ? options.failIfUnavailable() : options;
@@ -196,6 +197,7 @@ final class Call {
     void allowLocalHold() {
         if (isSingleMutex() && !used.contains(Feature.MIN_HOLD)) {
             whenUnavailable(UnavailablePolicy.LOCAL);
+            program.mayHoldLocally.addAll(names);
         }
     }
 
@@ -217,7 +219,11 @@ final class Call {
 
     void timedOut() {
         checkOnTime();
-        if (longest.isZero()) {
+        // A hold within the client refuses a try at once, whatever the log has.
+        boolean isRefusedLocally =
+                world.timeline.nowNanos() - beganNanos < Duration.ofMillis(1).toNanos()
+                        && !Collections.disjoint(program.mayHoldLocally, names);
+        if (longest.isZero() && !isRefusedLocally) {
             program.releases.checkTaken(this);
         }
         world.count(Feature.TIMEOUT);

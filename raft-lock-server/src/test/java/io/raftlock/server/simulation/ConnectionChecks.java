@@ -37,6 +37,8 @@ final class ConnectionChecks {
     void arrived(RequestFrame frame) {
         if (frame.request() instanceof Request.StandBy) {
             attached = null;
+        } else if (frame.request() instanceof Request.Release release) {
+            history.releaseArrived(release);
         }
         if (attached != null && node.leadsIn(attachedInTerm)) {
             node.lifetimes.arrived(attached);

@@ -59,6 +59,11 @@ enum Feature {
     CLIENT_ERROR,
     FOREIGN_NODE,
 
+    // Early hand-over
+    EARLY_GRANT,
+    RELEASE_BEFORE_GRANT,
+    RENEWED_TICKET,
+
     // Relays
     RELAYED_GRANT,
     RELAYED_PUSH,

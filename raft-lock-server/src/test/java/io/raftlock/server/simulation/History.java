@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Claim;
@@ -13,20 +14,25 @@ import io.raftlock.server.lock.User;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** What the log has done so far, as the first node to apply each entry saw it. */
 final class History {
     private record Seen(Applied effect, Snapshot state) {}
 
+    private record Released(SessionId session, long owner, long token) {}
+
     /** The clusters that were lost, as they were then, and last the present one. */
     private final List<Model> models = new ArrayList<>(List.of(new Model()));
 
     private Model model = models.get(0);
     private final Map<Long, Seen> byIndex = new HashMap<>();
+    private final Set<Released> arrivedReleases = new HashSet<>();
     private Snapshot state = Snapshot.EMPTY;
     private long entries;
 
@@ -143,11 +149,49 @@ final class History {
         return model.holds(session, number);
     }
 
-    /** Whether it holds its locks, or did when its cluster was lost and nobody has them now. */
-    boolean isHeld(Claim claim) {
+    /** Returns the wait of a session that got this ticket, even if it has ended, or null. */
+    Claim waitWithTicket(SessionId session, long ticket) {
+        Claim waiter = modelOf(session).waitWithTicket(ticket);
+        return waiter != null && waiter.session().equals(session) ? waiter : null;
+    }
+
+    /** A release has reached a node, whether or not it will reach the log. */
+    void releaseArrived(Request.Release release) {
+        arrivedReleases.add(new Released(release.session(), release.owner(), release.token()));
+    }
+
+    /** Returns the claims ahead of a waiter in the log that their clients have not released. */
+    List<Claim> unreleasedAhead(Claim waiter) {
+        ModelLock lock = modelOf(waiter.session()).lock(waiter.name());
+        return lock.ahead(waiter).stream()
+                .filter(
+                        claim -> {
+                            long token =
+                                    lock.holdOf(claim.session(), claim.number())
+                                            .map(Grant::token)
+                                            .orElse(claim.ticket());
+                            return !arrivedReleases.contains(
+                                    new Released(claim.session(), claim.lock().owner(), token));
+                        })
+                .toList();
+    }
+
+    boolean wasReleasedAsWait(Claim claim) {
+        return modelOf(claim.session()).wasReleasedAsWait(claim);
+    }
+
+    boolean wasRenewed(Claim claim) {
+        return modelOf(claim.session()).wasRenewed(claim);
+    }
+
+    /**
+     * Whether its locks are {@linkplain ModelLock#isDue due} to it, or were when its cluster was
+     * lost and nobody has them now.
+     */
+    boolean isHeld(Claim claim, long token) {
         Model own = modelOf(claim.session());
         for (LockName name : claim.lock().names()) {
-            if (own.lock(name).holdOf(claim.session(), claim.number()).isEmpty()) {
+            if (!own.lock(name).isDue(claim, token)) {
                 return false;
             }
             for (int later = models.indexOf(own) + 1; later < models.size(); later++) {

@@ -108,7 +108,7 @@ final class HttpUser extends GatewayUser {
         soon(
                 () -> {
                     require(
-                            world.history.isHeld(grant.claim())
+                            world.history.isHeld(grant.claim(), grant.token())
                                     || world.history.isEnded(sessionId)
                                     || world.history.recalls(sessionId).isForced(grant.claim()),
                             "%s was cancelled after its caller had collected it",

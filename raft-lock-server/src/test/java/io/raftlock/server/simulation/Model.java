@@ -4,6 +4,7 @@ import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
@@ -92,6 +93,9 @@ final class Model {
     private int format = Snapshot.FIRST_FORMAT;
     private long membershipVersion;
     private final Map<String, List<Grant>> grantsByMetadata = new HashMap<>();
+    private final Map<Long, Claim> byTicket = new HashMap<>();
+    private final Set<Claim> releasedAsWaits = new HashSet<>();
+    private final Set<Claim> renewed = new HashSet<>();
     private long grants;
     private long counted;
     private final long epochBase;
@@ -196,7 +200,7 @@ final class Model {
     private void acceptPasses(long at, List<Notice> notices) {
         for (Notice notice : notices) {
             if (notice instanceof Notice.WaiterGranted granted
-                    && granted.token() == epochBase + at
+                    && granted.position() == epochBase + at
                     && !expected.contains(granted)) {
                 Optional<Claim> waiter =
                         locks.waiters()
@@ -207,7 +211,7 @@ final class Model {
                                 .findAny();
                 require(waiter.filter(locks::mayPass).isPresent(), "%s out of turn", granted);
                 locks.dequeue(granted.session(), granted.number());
-                grantWaiter(at, waiter.get());
+                grantWaiter(at, waiter.get(), issue(at));
             }
         }
     }
@@ -427,7 +431,7 @@ final class Model {
             return transact(at, transact);
         }
         if (command instanceof Request.RenewTokens renew) {
-            return renew(renew);
+            return renew(at, renew);
         }
         if (command instanceof Request.ExtendHold extend) {
             return extend(extend);
@@ -462,11 +466,49 @@ final class Model {
                 locks.get(release.name())
                         .holdOf(release.session(), release.owner(), release.token());
         if (hold.isEmpty()) {
-            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+            return releaseWait(at, release);
         }
         endOrReserve(hold.get());
         admitWaiters(at);
         return new Outcome.Released();
+    }
+
+    private Outcome releaseWait(long at, Request.Release release) {
+        Claim waiter = byTicket.get(release.token());
+        if (waiter == null
+                || !waiter.session().equals(release.session())
+                || waiter.lock().owner() != release.owner()
+                || !locks.get(release.name()).dequeue(waiter.session(), waiter.number())) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        releasedAsWaits.add(waiter);
+        sessions.get(waiter.session())
+                .answers
+                .put(waiter.number(), new Outcome.Granted(waiter.ticket(), 0));
+        admitWaiters(at);
+        return new Outcome.Released();
+    }
+
+    /**
+     * A marked wait gets a ticket, unless its owner holds something and its session holds permits.
+     */
+    private Claim withTicket(long at, Claim claim) {
+        List<LockRequest> held =
+                locks.holdsOf(claim.session()).stream().map(hold -> hold.claim().lock()).toList();
+        if (claim.extras().earlyHandOver() == 0
+                || (held.stream().anyMatch(lock -> lock.owner() == claim.lock().owner())
+                        && held.stream()
+                                .anyMatch(lock -> lock.mode().kind() == LockMode.Kind.SEMAPHORE))) {
+            return claim;
+        }
+        Claim waiter =
+                new Claim(
+                        claim.session(),
+                        claim.number(),
+                        claim.lock(),
+                        claim.extras().with(ExtraTerm.EARLY_HAND_OVER, issue(at)));
+        byTicket.put(waiter.ticket(), waiter);
+        return waiter;
     }
 
     private Outcome acquire(long at, Request.Acquire acquire, ExtraTerms extras) {
@@ -494,7 +536,7 @@ final class Model {
                         && claim.lock().mode().equals(LockMode.MUTEX)
                         && locks.mayPass(claim);
         if (locks.admits(claim) || passes) {
-            return grant(at, claim, null);
+            return grant(issue(at), claim, null);
         }
         if (!acquire.queue()) {
             return new Outcome.Refused(ErrorCode.NOT_AVAILABLE);
@@ -506,7 +548,7 @@ final class Model {
         Outcome deadlock = new Outcome.Refused(ErrorCode.DEADLOCK);
         return actual.equals(deadlock) && locks.mayDeadlock(claim)
                 ? deadlock
-                : new Outcome.Queued(locks.enqueue(claim));
+                : new Outcome.Queued(locks.enqueue(withTicket(at, claim)));
     }
 
     private Outcome transact(long at, Request.Transact request) {
@@ -572,13 +614,23 @@ final class Model {
         return new Outcome.Cancelled();
     }
 
-    private Outcome renew(Request.RenewTokens renew) {
+    private Outcome renew(long at, Request.RenewTokens renew) {
         Optional<Grant> hold =
                 locks.get(renew.name()).holdOf(renew.session(), renew.owner(), renew.token());
         if (hold.isEmpty()) {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
-        recalls.askForTokens(hold.get().claim());
+        Claim claim = hold.get().claim();
+        if (claim.ticket() != 0 && hold.get().deadlineMillis() == 0) {
+            Grant fresh = new Grant(claim, issue(at), hold.get().sinceMillis(), 0);
+            locks.replace(hold.get(), fresh);
+            grantsByMetadata
+                    .get(claim.lock().metadata())
+                    .replaceAll(each -> each.claim().equals(claim) ? fresh : each);
+            renewed.add(claim);
+            return new Outcome.Granted(fresh.token(), 0);
+        }
+        recalls.askForTokens(claim);
         return new Outcome.Granted(renew.token(), hold.get().deadlineMillis());
     }
 
@@ -624,7 +676,7 @@ final class Model {
         }
         locks.end(reserved.get());
         return grant(
-                at,
+                issue(at),
                 claim,
                 new Handover(
                         "",
@@ -736,25 +788,31 @@ final class Model {
 
     private void admitWaiters(long at) {
         for (Optional<Claim> next = locks.poll(); next.isPresent(); next = locks.poll()) {
-            grantWaiter(at, next.get());
+            Claim waiter = next.get();
+            long position = issue(at);
+            grantWaiter(
+                    at,
+                    waiter,
+                    waiter.ticket() == 0 ? position : locks.get(waiter.name()).tokenFor(waiter));
         }
     }
 
-    private void grantWaiter(long at, Claim waiter) {
-        Outcome.Granted granted = grant(at, waiter, null);
+    private void grantWaiter(long at, Claim waiter, long token) {
+        require(token <= epochBase + at, "token %d is ahead of the log", token);
+        Outcome.Granted granted = grant(token, waiter, null);
         sessions.get(waiter.session()).answers.put(waiter.number(), granted);
         expected.add(
                 new Notice.WaiterGranted(
                         waiter.session(),
                         waiter.number(),
                         granted.token(),
-                        granted.deadlineMillis()));
+                        granted.deadlineMillis(),
+                        epochBase + at));
     }
 
-    private Outcome.Granted grant(long at, Claim claim, Handover handover) {
+    private Outcome.Granted grant(long token, Claim claim, Handover handover) {
         long maxHoldMillis = claim.lock().maxHoldMillis();
         long deadlineMillis = maxHoldMillis == 0 ? 0 : clockMillis + maxHoldMillis;
-        long token = issue(at);
         long sinceMillis = format >= Snapshot.KINDS_FORMAT ? clockMillis : 0;
         Grant grant =
                 new Grant(claim, token, sinceMillis, deadlineMillis, SpareTokens.NONE, handover);
@@ -797,6 +855,19 @@ final class Model {
             }
         }
         return null;
+    }
+
+    /** Returns the wait that got this ticket, even if it has ended, or null. */
+    Claim waitWithTicket(long ticket) {
+        return byTicket.get(ticket);
+    }
+
+    boolean wasReleasedAsWait(Claim claim) {
+        return releasedAsWaits.contains(claim);
+    }
+
+    boolean wasRenewed(Claim claim) {
+        return renewed.contains(claim);
     }
 
     // -- the state that a node has

@@ -137,6 +137,29 @@ final class ModelLock {
         return one.session().equals(other.session()) && one.lock().owner() == other.lock().owner();
     }
 
+    /** Returns the token that a waiter with a ticket would get now. */
+    long tokenFor(Claim waiter) {
+        return Math.max(waiter.ticket(), highestToken + 1);
+    }
+
+    /** Returns the holder and the waiters ahead of the claim. Empty unless it waits. */
+    List<Claim> ahead(Claim waiter) {
+        return queue.contains(waiter)
+                ? claims().takeWhile(claim -> !claim.equals(waiter)).toList()
+                : List.of();
+    }
+
+    /** Whether the claim holds the lock with this token, or waits and is sure to get it. */
+    boolean isDue(Claim claim, long token) {
+        return holdOf(claim.session(), claim.number())
+                .map(hold -> claim.ticket() == 0 || hold.token() == token)
+                .orElseGet(
+                        () ->
+                                claim.ticket() != 0
+                                        && queue.contains(claim)
+                                        && tokenFor(claim) == token);
+    }
+
     // -- changes
 
     void grant(Grant grant) {

@@ -86,6 +86,18 @@ enum Narrowed {
             fault(ELECT, 100, 0),
             fault(ISOLATE, 1_000, 1_800)),
 
+    /** Leaders change while releases that they have acted on are uncommitted. */
+    LOST_RELEASES(Workload.HOT_LOCKS, 2, lostReleases()),
+    LOST_RELEASES_AND_FLOORS(Workload.HOT_AND_MIXED, 2, lostReleases()),
+    /** As above, and a client that has released cannot tell the next leader. */
+    LOST_RELEASES_AND_CLIENTS(Workload.HOT_LOCKS, 1, lostClients()),
+    LOST_CLIENTS_AND_FLOORS(Workload.HOT_AND_MIXED, 1, lostClients()),
+    /** Grants reach a client long after they were sent. */
+    LATE_GRANTS(
+            Workload.HOT_LOCKS,
+            1,
+            fault(Fault.Kind.PAUSE_CLIENT, 1_000, 2_500),
+            fault(LOSSY, 500, 1_000)),
     PAUSES(Workload.MUTEXES, 3, fault(PAUSE, 2_000, 2_000)),
 
     /** A session is opened while the change of its user is under way. */
@@ -132,6 +144,22 @@ enum Narrowed {
             fault(Fault.Kind.CRASH, 0, 100),
             fault(KILL_CLIENT, 300, 0),
             fault(ELECT, 400, 0)
+        };
+    }
+
+    private static Fault[] lostReleases() {
+        return new Fault[] {
+            fault(STALL, 700, 200),
+            fault(ELECT, 100, 0),
+            fault(SNAPSHOT, 300, 0),
+            fault(Fault.Kind.CRASH, 0, 100),
+            fault(REFUSE, 500, 150)
+        };
+    }
+
+    private static Fault[] lostClients() {
+        return new Fault[] {
+            fault(STALL, 1_500, 200), fault(CUT_OFF, 50, 3_000), fault(ELECT, 20, 0)
         };
     }
 
@@ -199,7 +227,7 @@ enum Narrowed {
                     OVERLOAD;
             case AN_UPGRADE_SURVIVES_ITS_READ_HOLD -> THREADS;
             case A_CACHED_LOCK_IS_TAKEN_AFTER_THE_LEASE -> CACHED_AND_CUT_OFF;
-            case A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT -> HAND_OFFS;
+            case A_LOCK_IS_HANDED_OFF_BEYOND_ITS_LIMIT, THE_FLOOR_IGNORES_SPARE_TOKENS -> HAND_OFFS;
             case A_LOCK_IS_HANDED_OFF_WITHOUT_A_CONFIRMED_LEASE -> HAND_OFFS_AND_CUT_OFF;
             case A_LEASE_IS_COUNTED_FROM_THE_ANSWER -> LOSSES;
             case AN_EXPIRY_IS_NOT_CHECKED_AGAIN -> STALLS;
@@ -210,6 +238,23 @@ enum Narrowed {
             case KEEP_ALIVES_ARE_CONFIRMED_WITHOUT_A_MAJORITY -> DEPOSED_UNAWARES;
             case A_RECALL_THAT_OVERTAKES_ITS_GRANT_IS_FORGOTTEN -> LOST_PUSHES;
             case A_PAUSE_COUNTS_AS_SILENCE -> PAUSES;
+            case A_WAITER_GETS_THE_POSITION_OF_ITS_GRANT,
+                    A_WAITER_GETS_THE_LAST_TOKEN_PLUS_ONE,
+                    A_LOCK_IS_HANDED_OVER_WITHOUT_A_RELEASE,
+                    A_WAITERS_RELEASE_IS_REFUSED,
+                    A_QUERY_OVERTAKES_A_HAND_OVER ->
+                    LOST_RELEASES;
+            case A_TICKET_IGNORES_THE_FLOOR,
+                    A_SNAPSHOT_FORGETS_THE_FLOOR,
+                    A_LOCK_IS_HANDED_OVER_BELOW_THE_FLOOR,
+                    A_HAND_OVER_SKIPS_A_WAITER_WITHOUT_A_TICKET ->
+                    LOST_RELEASES_AND_FLOORS;
+            case A_PROVISIONAL_HOLD_IS_DETACHED -> LOST_CLIENTS_AND_FLOORS;
+            case A_PROVISIONAL_HOLD_IS_EXTENDED,
+                    A_NEW_LEADER_VOUCHES_FOR_A_HOLDER_THAT_HAS_NOT_CAUGHT_UP,
+                    A_SESSION_CATCHES_UP_BEFORE_ITS_RELEASES ->
+                    LOST_RELEASES_AND_CLIENTS;
+            case AN_EARLY_GRANT_RENEWS_THE_LEASE -> LATE_GRANTS;
             case A_SESSION_SURVIVES_ITS_USER, A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE -> WITHDRAWALS;
             case A_NEW_LEADER_GIVES_THE_SILENT_THEIR_WHOLE_TIME_AGAIN,
                     LEASES_BEGIN_ANEW_WITH_EACH_LEADER ->

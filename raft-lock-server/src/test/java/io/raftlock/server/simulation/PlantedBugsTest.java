@@ -19,7 +19,7 @@ class PlantedBugsTest {
 
     /**
      * The bugs that CI searches for: foreign nodes, retries, sessions, snapshots, restores,
-     * exclusion, leases and tokens.
+     * exclusion, leases, tokens and early hand-over.
      */
     static Set<Mutation> sample() {
         return EnumSet.of(
@@ -30,7 +30,9 @@ class PlantedBugsTest {
                 Mutation.A_RESTORED_CLUSTER_SERVES_AT_ONCE,
                 Mutation.A_SEMAPHORE_GRANTS_A_PERMIT_TOO_MANY,
                 Mutation.A_LEASE_IS_COUNTED_FROM_THE_ANSWER,
-                Mutation.A_SPARE_TOKEN_IS_USED_TWICE);
+                Mutation.A_SPARE_TOKEN_IS_USED_TWICE,
+                Mutation.A_LOCK_IS_HANDED_OVER_BELOW_THE_FLOOR,
+                Mutation.A_QUERY_OVERTAKES_A_HAND_OVER);
     }
 
     static Set<Mutation> others() {

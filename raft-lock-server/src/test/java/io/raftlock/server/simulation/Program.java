@@ -6,15 +6,19 @@ import io.raftlock.client.ClusterUnavailableException;
 import io.raftlock.client.Credentials;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
+import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.UnavailablePolicy;
+import io.raftlock.protocol.LockName;
 import io.raftlock.server.simulation.Beliefs.Belief;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -34,6 +38,7 @@ final class Program {
     final boolean refusesInOutage;
     final boolean asyncRelease;
     final Releases releases;
+    final Set<LockName> mayHoldLocally = new HashSet<>();
     private final Chance chance;
 
     /** Whether it says so little that its session lives by keep-alives. */
@@ -161,6 +166,9 @@ final class Program {
         if (isStopping()) {
             return chance.duration(0, 5);
         }
+        if (world.isHot() && chance.percent(98)) {
+            return chance.duration(0, chance.percent(80) ? 2 : 100);
+        }
         if (world.handsOff() && chance.percent(80)) {
             return chance.duration(0, 20);
         }
@@ -216,6 +224,10 @@ final class Program {
             extension.accept(chance.duration(10, chance.percent(50) ? 100 : 2_000));
             world.count(Feature.EXTENSION);
         } catch (RuntimeException failure) {
+            if (failure instanceof LockLostException lost
+                    && lost.reason() == LossReason.NO_LONGER_HELD) {
+                held.checkMayHaveEnded();
+            }
             expectOfHold(failure);
         }
         held.extending(false);

@@ -100,6 +100,10 @@ final class RandomLog {
                         ? lock.withCaching(isCached, List.of())
                         : lock.untimed().withCaching(isCached, inUse);
         boolean isProxy = isCached && oneIn(2);
+        boolean isMarked =
+                state.format() >= ExtraTerm.EARLY_HAND_OVER.format()
+                        && lock.allowsEarlyHandOver()
+                        && !oneIn(4);
         return Command.of(
                 new Request.Acquire(
                         session,
@@ -107,7 +111,9 @@ final class RandomLog {
                         acknowledged(),
                         !oneIn(6),
                         lock,
-                        isProxy ? ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1) : ExtraTerms.NONE));
+                        isProxy
+                                ? ExtraTerms.NONE.with(ExtraTerm.HAND_OFF, 1)
+                                : isMarked ? ExtraTerms.MARKED : ExtraTerms.NONE));
     }
 
     private LockMode mode(LockMode.Kind kind) {
@@ -238,6 +244,16 @@ final class RandomLog {
         int roll = chance.nextInt(12);
         if (roll < 3 && !waits.isEmpty()) {
             Claim wait = any(waits);
+            if (wait.ticket() != 0 && oneIn(2)) {
+                return Command.of(
+                        new Request.Release(
+                                wait.session(),
+                                ++lastNumber,
+                                acknowledged(),
+                                wait.name(),
+                                wait.lock().owner(),
+                                wait.ticket()));
+            }
             return Command.of(
                     new Request.CancelAcquire(
                             wait.session(), ++lastNumber, acknowledged(), wait.number()));

@@ -93,7 +93,11 @@ record Schedule(
         /** Candidates beside callers of the same locks. */
         ELECTIONS(20, 0, 0, 50),
         /** Many callers in each client want the same cached locks, and mostly hand them off. */
-        HAND_OFFS(93, 50, 20, 40);
+        HAND_OFFS(93, 50, 20, 40),
+        /** Many callers take turns quickly, mostly without options. */
+        HOT_LOCKS(0, 60, 20, 20),
+        /** The same beside sets, cached locks and reservations, which raise the floor. */
+        HOT_AND_MIXED(8, 40, 20, 40);
 
         /** Of the acquires of single mutexes. */
         final int cachedPercent;
@@ -115,7 +119,10 @@ record Schedule(
         }
 
         boolean hasReservations() {
-            return this == SETS_AND_RESERVATIONS || this == CACHED_LOCKS || this == HAND_OFFS;
+            return this == SETS_AND_RESERVATIONS
+                    || this == CACHED_LOCKS
+                    || this == HAND_OFFS
+                    || this == HOT_AND_MIXED;
         }
 
         /** Returns how the lock with that number is acquired; more often in a way that repeats. */
@@ -128,7 +135,8 @@ record Schedule(
                 case SETS_AND_RESERVATIONS -> List.of(MUTEX, SET);
                 case COUNTS -> List.of(SEMAPHORE);
                 case CACHED_LOCKS -> List.of(MUTEX, MUTEX, MUTEX, MUTEX, SET);
-                case HAND_OFFS ->
+                case HOT_LOCKS -> List.of(MUTEX);
+                case HAND_OFFS, HOT_AND_MIXED ->
                         lock == 0
                                 ? List.of(MUTEX)
                                 : List.of(MUTEX, MUTEX, MUTEX, MUTEX, MUTEX, MUTEX, SET);

@@ -44,7 +44,7 @@ final class SimCluster {
     final InternalLimits limits;
     private final boolean isPunctual;
     final List<SimNode> nodes = new ArrayList<>();
-    private final Beliefs beliefs;
+    private final World world;
 
     /** By index, from 1 on; null stands for an entry of the engine's own. */
     private final List<Proposed> committed = new ArrayList<>();
@@ -85,7 +85,7 @@ final class SimCluster {
         history = world.history;
         limits = world.limits;
         isPunctual = world.isPunctual();
-        beliefs = world.beliefs;
+        this.world = world;
         network = new SimNetwork(world, this);
         upgradedAtNanos = isPunctual || chance.percent(85) ? 0 : chance.millisBetween(0, 12_000);
         for (int id = 1; id <= world.schedule.nodes(); id++) {
@@ -237,7 +237,7 @@ final class SimCluster {
 
     /** The first node to apply it reports each entry. */
     void logHasGrown() {
-        beliefs.checkAll();
+        world.beliefs.checkAll();
         Map<SessionId, Long> ttlMillisOfSilent = Lifetimes.silentSessions(history.state());
         noted.keySet().retainAll(ttlMillisOfSilent.keySet());
         ttlMillisOfSilent.forEach(
@@ -253,6 +253,7 @@ final class SimCluster {
         leaderlessMillis = 0;
         patienceMillis = chance.between(300, chance.percent(25) ? 9_000 : 2_500);
         SimNode before = leader;
+        world.mayHaveDroppedRelease |= term > 0;
         term++;
         timeline.trace(next.address, "is elected in term", term);
         beginnings++;
@@ -334,6 +335,7 @@ final class SimCluster {
     }
 
     void refuse(long millis) {
+        world.mayHaveDroppedRelease = true;
         refusingUntilNanos = timeline.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 

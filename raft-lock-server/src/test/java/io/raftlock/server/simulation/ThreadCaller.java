@@ -96,11 +96,16 @@ final class ThreadCaller implements Runnable {
         if (isStillHeld(held) && chance.percent(10)) {
             program.extend(held, call.lock::extend);
         }
-        if (held.token != Beliefs.NO_TOKEN && chance.percent(5)) {
+        if (held.token != Beliefs.NO_TOKEN && chance.percent(world.isHot() ? 20 : 5)) {
             validate(held);
         }
+        if (held.hasTicket() && held.previousToken != 0 && chance.percent(20)) {
+            validatePrevious(held);
+        }
         Belief second =
-                isStillHeld(held) && mayNest && chance.percent(world.handsOff() ? 20 : 70)
+                isStillHeld(held)
+                                && mayNest
+                                && chance.percent(world.handsOff() || world.isHot() ? 20 : 70)
                         ? lockSecond(held)
                         : null;
         unlock(held);
@@ -142,8 +147,22 @@ final class ThreadCaller implements Runnable {
                     program.client.validate(
                             held.call.names.get(0).value(), new FencingToken(held.token));
             require(status != TokenStatus.STALE || !held.isInLog(), "%s is called stale", held);
+            if (held.hasTicket() && !held.call.lock.remaining().isZero()) {
+                held.checkValidated(status);
+            }
             program.releases.checkQuery(earlierReleases);
             world.count(Feature.VALIDATION);
+        } catch (RuntimeException failure) {
+            program.expectOfCommand(failure);
+        }
+    }
+
+    private void validatePrevious(Belief held) {
+        try {
+            TokenStatus status =
+                    program.client.validate(
+                            held.call.names.get(0).value(), new FencingToken(held.previousToken));
+            require(status != TokenStatus.CURRENT, "the token before %s is called current", held);
         } catch (RuntimeException failure) {
             program.expectOfCommand(failure);
         }

@@ -35,6 +35,9 @@ final class World {
 
     long countedAtMost;
 
+    /** Whether a leader has changed or refused a proposal, so that a hand-over may be in doubt. */
+    boolean mayHaveDroppedRelease;
+
     int processes;
     private long calls;
 
@@ -62,6 +65,12 @@ final class World {
     /** Whether callers use local hand-off. Then they do less of what interrupts it. */
     boolean handsOff() {
         return schedule.workload() == Schedule.Workload.HAND_OFFS;
+    }
+
+    /** Whether callers mostly hand a few locks over early. */
+    boolean isHot() {
+        return schedule.workload() == Schedule.Workload.HOT_LOCKS
+                || schedule.workload() == Schedule.Workload.HOT_AND_MIXED;
     }
 
     private int tiny() {

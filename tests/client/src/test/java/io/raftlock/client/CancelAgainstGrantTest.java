@@ -251,7 +251,7 @@ class CancelAgainstGrantTest extends SimulatedClient {
         loop.advance(Duration.ofSeconds(1));
         assertThat(server.waiters("k")).isEqualTo(1);
         server.strangerUnlocks("k");
-        loop.advance(ROUND_TRIP);
+        loop.advance(ROUND_TRIP.multipliedBy(2));
         thread.finishNow(waits);
         assertThat(thread.call(lock::isHeldByCurrentThread)).isTrue();
         thread.run(lock::unlock);

@@ -75,7 +75,7 @@ class LongWaitTest extends SimulatedClient {
         CompletableFuture<LockGrant> ends = lock.acquireAsync();
         loop.advance(THRESHOLD.minusSeconds(1));
         server.strangerUnlocks("k");
-        loop.advance(ROUND_TRIP);
+        loop.advance(ROUND_TRIP.multipliedBy(2));
         assertThat(valueOf(ends).isHeld()).isTrue();
         Candidate candidate = client.election("k").lead(token -> {});
         loop.threads.tickAll();

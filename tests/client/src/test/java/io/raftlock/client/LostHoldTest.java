@@ -90,7 +90,7 @@ class LostHoldTest extends SimulatedClient {
         assertThat(server.isHeldBy(old, "k")).as("the cluster does not know yet").isTrue();
         assertThat(next).isNotDone();
         server.strangerUnlocks("other");
-        loop.advance(ROUND_TRIP);
+        loop.advance(ROUND_TRIP.multipliedBy(2));
         assertThat(valueOf(next).isHeld()).isTrue();
     }
 

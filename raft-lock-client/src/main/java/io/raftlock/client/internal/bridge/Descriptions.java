@@ -75,11 +75,11 @@ public final class Descriptions {
     }
 
     /** Returns the token's status, judged by the lock's oldest holder. */
-    public static TokenStatus status(FencingToken token, Optional<LockInfo> oldestHolder) {
-        if (oldestHolder.isEmpty() || token.compareTo(oldestHolder.get().token()) < 0) {
+    public static TokenStatus status(FencingToken token, Response.LockHeld oldestHolder) {
+        if (token.value() < oldestHolder.token()) {
             return TokenStatus.STALE;
         }
-        return token.compareTo(oldestHolder.get().lastToken()) <= 0
+        return token.value() <= oldestHolder.lastToken() && !oldestHolder.isInDoubt()
                 ? TokenStatus.CURRENT
                 : TokenStatus.UNKNOWN;
     }

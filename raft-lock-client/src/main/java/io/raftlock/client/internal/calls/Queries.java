@@ -35,7 +35,10 @@ public final class Queries {
 
     /** Asks whether the lock is held by the grant with this token. */
     public TokenStatus validate(LockName name, FencingToken token) {
-        TokenStatus status = Descriptions.status(token, describe(name));
+        TokenStatus status =
+                inspect(name, new Request.Describe(name), Response.LockHeld.class)
+                        .map(oldest -> Descriptions.status(token, oldest))
+                        .orElse(TokenStatus.STALE);
         if (status != TokenStatus.UNKNOWN) {
             return status;
         }

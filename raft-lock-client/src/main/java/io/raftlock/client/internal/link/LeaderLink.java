@@ -162,6 +162,11 @@ public final class LeaderLink {
         return used != null;
     }
 
+    /** Returns the term of the leader that the used connection leads to, or 0. */
+    public long term() {
+        return used == null ? 0 : used.offer().term();
+    }
+
     /** Whether the used connection has proved to reach the leader, and is not silent. */
     public boolean hasLeader() {
         return used != null && isConfirmed && !isStalled;
@@ -443,7 +448,9 @@ public final class LeaderLink {
         @Override
         public void pushed(NodeConnection connection, Response response) {
             // A grant on a former connection may have ended since. Keep-alives fetch it if not.
-            if (connection == used || !(response instanceof Response.Granted)) {
+            if (connection == used
+                    || !(response instanceof Response.Granted
+                            || response instanceof Response.GrantedEarly)) {
                 owner.pushed(response);
             }
         }

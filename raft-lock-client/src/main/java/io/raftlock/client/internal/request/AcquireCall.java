@@ -47,6 +47,7 @@ public final class AcquireCall extends NumberedRequest {
     private Stage stage = Stage.REQUESTED;
     private @Nullable CancelCall cancel;
     private int resubmissions;
+    private int firstPosition;
     private boolean hasWarned;
     private long queuedLocallyNanos;
     private @Nullable Hold readHold;
@@ -211,6 +212,17 @@ public final class AcquireCall extends NumberedRequest {
         return waitMode != WaitMode.UNLIMITED;
     }
 
+    /**
+     * Whether the call takes part in early hand-over. One that expects a long wait would gain
+     * nothing.
+     */
+    public boolean isMarked() {
+        return lock().allowsEarlyHandOver()
+                && spec.cacheNanos() == 0
+                && !isTakeUp()
+                && !options().isPatient;
+    }
+
     public boolean mayQueue() {
         return waitMode != WaitMode.NONE;
     }
@@ -239,7 +251,8 @@ public final class AcquireCall extends NumberedRequest {
     /**
      * Whether the acquire is first sent without queueing, although its caller is willing to wait.
      * This is done while the owner is still releasing another lock, because the cluster could
-     * detect a false deadlock if the owner waited while it still appeared to hold that lock.
+     * detect a false deadlock if the owner waited while it still appeared to hold that lock. It is
+     * also done while the owner has a provisional hold.
      */
     public boolean triesFirst() {
         return triesFirst;
@@ -322,6 +335,16 @@ public final class AcquireCall extends NumberedRequest {
         } else {
             endAfterTimeout();
         }
+    }
+
+    /** Notes the position at which the acquire has joined the cluster's queue. */
+    public void queuedAt(int position) {
+        firstPosition = position;
+    }
+
+    /** Returns that position, from 1. */
+    public int firstPosition() {
+        return firstPosition;
     }
 
     /** Called when the acquire is queued because the lock is held. */
@@ -537,6 +560,12 @@ public final class AcquireCall extends NumberedRequest {
                 enclosingHold == null || enclosingHold.hasEnded()
                         ? options().extras
                         : options().extras.with(ExtraTerm.NESTED_IN, enclosingHold.number());
-        return new Request.Acquire(session, number(), answeredUpTo, shouldQueue, lock, extras);
+        return new Request.Acquire(
+                session,
+                number(),
+                answeredUpTo,
+                shouldQueue,
+                lock,
+                isMarked() ? extras.with(ExtraTerm.EARLY_HAND_OVER, ExtraTerms.NO_TICKET) : extras);
     }
 }

@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
@@ -89,6 +91,14 @@ public final class RequestSender {
 
     private boolean isOverdueCheckScheduled;
 
+    /** The releases that an earlier leader may have acted on, and that are still unanswered. */
+    private final Set<NumberedRequest> resentReleases = new HashSet<>();
+
+    private Runnable onCaughtUp = () -> {};
+
+    /** The highest term in which the session has been attached. */
+    private long highestTerm;
+
     /**
      * Creates a sender, which sends nothing until {@link #attached} is called.
      *
@@ -108,8 +118,16 @@ public final class RequestSender {
         return lastNumber;
     }
 
-    /** Sends all pending requests once a connection is attached to the session. */
-    public void attached(SessionId sessionId) {
+    /**
+     * Sends all pending requests once a connection is attached to the session.
+     *
+     * @param caughtUp runs if the session is not {@linkplain #isCaughtUp caught up} now, and
+     *     becomes so
+     */
+    public void attached(SessionId sessionId, Runnable caughtUp) {
+        onCaughtUp = caughtUp;
+        highestTerm = Math.max(highestTerm, link.term());
+        unanswered().stream().filter(ReleaseCall.class::isInstance).forEach(resentReleases::add);
         session = sessionId;
         attachCount++;
         window = link.newWindow();
@@ -133,6 +151,16 @@ public final class RequestSender {
 
     public boolean isAttached() {
         return session != null;
+    }
+
+    /** See {@link Request.KeepAlive#isCaughtUp}. */
+    public boolean isCaughtUp() {
+        return session != null && resentReleases.isEmpty();
+    }
+
+    /** Whether the connection leads to a leader that the session knows to have been replaced. */
+    public boolean isAtDeposedLeader() {
+        return link.term() < highestTerm;
     }
 
     public void submit(AcquireCall call) {
@@ -194,6 +222,9 @@ public final class RequestSender {
             answeredUpTo++;
         }
         flushUnsent();
+        if (!resentReleases.isEmpty() && resentReleases.remove(request) && isCaughtUp()) {
+            onCaughtUp.run();
+        }
     }
 
     /**
@@ -341,6 +372,10 @@ public final class RequestSender {
         }
         request.countSend(loop.nanoTime());
         scheduleOverdueCheck();
+        if (request instanceof ReleaseCall && isAtDeposedLeader()) {
+            // It could hand the lock over, while its successor still vouches for this holder.
+            return;
+        }
         try {
             Request message = request.toRequest(sessionId, answeredUpTo);
             LongConsumer inWindow = window.send(message, request.lastSentNanos());

@@ -192,9 +192,18 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         openState = new OpenState(id, new Lease(ttlNanos, sentNanos));
     }
 
-    /** Starts sending requests, now that a connection is attached to the session. */
-    void attached() {
-        id().ifPresent(sender::attached);
+    /**
+     * Starts sending requests, now that a connection is attached to the session.
+     *
+     * @param caughtUp see {@link RequestSender#attached}
+     */
+    void attached(Runnable caughtUp) {
+        id().ifPresent(id -> sender.attached(id, caughtUp));
+    }
+
+    /** See {@link RequestSender#isCaughtUp}. */
+    boolean isCaughtUp() {
+        return sender.isCaughtUp();
     }
 
     /** Stops sending requests, because the connection is lost. */
@@ -243,7 +252,15 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             call.lost(reason);
             return;
         }
-        Hold _ = holds.remove(call.hold().number());
+        if (call.isDetach() && holds.provisional().deferDetach(call.hold(), () -> release(call))) {
+            return;
+        }
+        if (holds.remove(call.hold().number()) == null && call.isDetach()) {
+            // The hold has just ended, so a release may be under way, which a detach must not undo.
+            call.lost(LossReason.NO_LONGER_HELD);
+            release(ReleaseCall.unawaited(call.hold()));
+            return;
+        }
         call.hold().cancelTimer();
         acquires.holdEnded(call.hold());
         call.join(this);
@@ -252,6 +269,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         } else {
             sender.submitUrgent(call);
         }
+        holds.provisional().settle(call.hold().number());
     }
 
     public void extend(ExtendCall call) {
@@ -261,6 +279,9 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             return;
         }
         Hold hold = call.hold();
+        if (holds.provisional().defer(hold, () -> extend(call))) {
+            return;
+        }
         if (hold.cached() != null && holds.evictAndGet(hold.number()) != hold) {
             // This hold on the cached lock has ended. If the request were sent, the cluster would
             // apply the new deadline to the lock's next holder in this client.
@@ -337,7 +358,9 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
      * has no response yet.
      */
     public boolean isSettling() {
-        return sender.isSettling() || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
+        return sender.isSettling()
+                || holds.provisional().hasDeferredDetach()
+                || sender.cancelling().anyMatch(AcquireCall::isTakeUp);
     }
 
     @Override
@@ -395,6 +418,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         } else if (endReason == null) {
             acquires.endQueued(number, reason);
         }
+        holds.provisional().settle(number);
     }
 
     /**
@@ -420,6 +444,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         List<NumberedRequest> pendingRequests = sender.unanswered();
         pendingRequests.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
+        holds.provisional().settleAll();
         pendingRequests.forEach(request -> fail(request, reason, clusterExplanation, failure));
         for (AcquireCall call : queuedLocally) {
             if (call.isQueued()) {

@@ -148,7 +148,7 @@ final class KeepAlives {
             return;
         }
         link.send(
-                new Request.KeepAlive(id, numbers),
+                new Request.KeepAlive(id, numbers, session.isCaughtUp()),
                 (response, sentNanos) -> {
                     onResponse(session, response, sentNanos);
                     if (response instanceof Response.KeptAlive keptAlive) {

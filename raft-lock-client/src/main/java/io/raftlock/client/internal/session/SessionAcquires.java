@@ -51,6 +51,7 @@ final class SessionAcquires {
     private final Callbacks callbacks;
     private final AcquireQueue queue = new AcquireQueue();
     private final Upgrades upgrades = new Upgrades();
+    private final TicketRenewals renewals;
 
     /**
      * Unsent acquires that are waiting for a retry delay to pass or for earlier releases to finish.
@@ -70,6 +71,7 @@ final class SessionAcquires {
         this.holds = holds;
         this.asyncReleases = asyncReleases;
         this.callbacks = callbacks;
+        renewals = new TicketRenewals(session, loop, sender, this::granted);
     }
 
     void submit(AcquireCall call) {
@@ -109,9 +111,22 @@ final class SessionAcquires {
         // Until the release is applied, the cluster sees the owner as holding the other lock. If
         // the owner queued now, the cluster could detect a false deadlock and refuse another
         // client's acquire to resolve it.
-        boolean triesWithoutQueueing = releasesAnotherLock && !call.isTry();
+        // An owner with a provisional hold must not queue either, but may take a free lock.
+        boolean triesWithoutQueueing =
+                !call.isTry() && (releasesAnotherLock || holds.provisional().has(call.owner()));
         call.follow(asyncReleases.latestSequence(), triesWithoutQueueing);
-        sender.submit(call);
+        send(call);
+    }
+
+    /** The cluster would miss a deadlock through a hold that it still takes for a wait. */
+    private void send(AcquireCall call) {
+        if (!call.isTry()
+                && !call.triesFirst()
+                && holds.provisional().deferForOwner(call.owner(), () -> sendDelayed(call))) {
+            delayedCalls.add(call);
+        } else {
+            sender.submit(call);
+        }
     }
 
     private void deferUntilReleasesFinish(AcquireCall call) {
@@ -122,7 +137,7 @@ final class SessionAcquires {
 
     private void sendDelayed(AcquireCall call) {
         if (delayedCalls.remove(call)) {
-            sender.submit(call);
+            send(call);
         }
     }
 
@@ -174,6 +189,7 @@ final class SessionAcquires {
             if (cancel != null) {
                 cancel.join(session);
                 sender.submitUrgent(cancel);
+                holds.provisional().settle(call.number());
             }
         }
     }
@@ -187,6 +203,7 @@ final class SessionAcquires {
     List<Long> nextNumbersToPoll() {
         int limit = session.limits().waitsPerKeepAlive();
         List<Long> numbers = new ArrayList<>(queue.nextNumbersToPoll(limit));
+        holds.provisional().numbers().stream().limit(limit - numbers.size()).forEach(numbers::add);
         numbers.addAll(holds.lapsedHolds().numbers(limit - numbers.size()));
         return numbers;
     }
@@ -194,6 +211,7 @@ final class SessionAcquires {
     /** Returns all the numbers that {@link #nextNumbersToPoll} cycles through. */
     List<Long> allNumbersToPoll() {
         List<Long> numbers = new ArrayList<>(queue.numbers());
+        numbers.addAll(holds.provisional().numbers());
         numbers.addAll(holds.lapsedHolds().numbers(Integer.MAX_VALUE));
         return numbers;
     }
@@ -213,6 +231,7 @@ final class SessionAcquires {
     /** Handles the response that the acquire was queued. */
     void queued(AcquireCall call, Response.Queued answer) {
         call.stage(AcquireCall.Stage.QUEUED);
+        call.queuedAt(answer.position());
         queue.add(call);
         sender.settle(call);
         IntConsumer onProgress = call.options().onProgress;
@@ -228,6 +247,25 @@ final class SessionAcquires {
      * message pushed by the leader, or in a keep-alive response.
      */
     void granted(AcquireCall call, Response.Grant grant) {
+        if (renewals.accept(call, grant)) {
+            deliver(call, grant);
+        }
+    }
+
+    /**
+     * Handles a grant that is not committed yet. If it is passed over, the committed one follows.
+     */
+    void grantedEarly(AcquireCall call, long token) {
+        if (call.isMarked()
+                && !call.promise().isSettled()
+                && !renewals.isTicketOld(call)
+                && !sender.isAtDeposedLeader()) {
+            holds.provisional().add(call.number(), call.owner());
+            deliver(call, new Response.Grant(call.number(), token, 0));
+        }
+    }
+
+    private void deliver(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
         stopTracking(call);
         if (failIfReadHoldEnded(call)) {
@@ -276,6 +314,10 @@ final class SessionAcquires {
         if (mayBeCausedByAbandonedClaim(call, code)) {
             resubmit(call);
             return;
+        }
+        if (call.isMarked() && (code == ErrorCode.DENIED || code == ErrorCode.DEADLOCK)) {
+            // The cluster can refuse a wait with a ticket, but only its client can end it.
+            giveUp(call);
         }
         markEnded(call);
         Hold read = call.readHold();
@@ -374,6 +416,7 @@ final class SessionAcquires {
 
     private void stopTracking(AcquireCall call) {
         queue.remove(call);
+        renewals.forget(call);
         sender.settle(call);
     }
 

@@ -77,7 +77,7 @@ final class SessionAnswers {
             command.promise().complete(response);
         } else if (request instanceof RenewCall renew) {
             sender.settle(renew);
-            holds.cache().renewed(renew.granted(), response);
+            renew.complete(response);
         } else if (request instanceof ExtendCall extend
                 && response instanceof Response.Granted granted) {
             sender.settle(extend);
@@ -141,7 +141,7 @@ final class SessionAnswers {
             command.promise().complete(refused);
         } else if (request instanceof RenewCall renew) {
             sender.settle(renew);
-            holds.cache().renewed(renew.granted(), refused);
+            renew.complete(refused);
         }
     }
 

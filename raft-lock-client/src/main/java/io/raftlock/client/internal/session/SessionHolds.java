@@ -38,6 +38,7 @@ final class SessionHolds {
     private final LockCache cache;
     private final LocalDeadlines deadlines = new LocalDeadlines();
     private final LapsedHolds lapsedHolds = new LapsedHolds();
+    private final ProvisionalHolds provisional = new ProvisionalHolds();
 
     /** The holds that are not cached, keyed by the acquire's request number. */
     private final Map<Long, Hold> holds = new HashMap<>();
@@ -130,6 +131,10 @@ final class SessionHolds {
         }
     }
 
+    ProvisionalHolds provisional() {
+        return provisional;
+    }
+
     LapsedHolds lapsedHolds() {
         return lapsedHolds;
     }
@@ -206,6 +211,7 @@ final class SessionHolds {
         if (hold != null) {
             lose(hold, Objects.requireNonNullElse(hold.lossReason(), LossReason.FORCED));
         }
+        provisional.settle(number);
     }
 
     /** Whether the session has an uncached hold on the lock. */

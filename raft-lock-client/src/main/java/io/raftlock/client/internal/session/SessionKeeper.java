@@ -381,7 +381,7 @@ public final class SessionKeeper
         }
         link.confirmLeader();
         connectionWatch.serviceRestored();
-        current.attached();
+        current.attached(() -> keepAlives.send(current));
         keepAlives.catchUp(current);
     }
 

@@ -6,6 +6,8 @@ import io.raftlock.client.internal.bridge.Descriptions;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.protocol.Response;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Applies the grants, losses and recalls (requests to give up a hold) that the leader pushes to a
  * session, or repeats in response to a keep-alive. Confined to the client's event loop.
@@ -51,6 +53,11 @@ final class SessionUpdates {
         if (response instanceof Response.Granted granted) {
             holds.checkClock(granted.clockMillis());
             granted(granted.grant());
+        } else if (response instanceof Response.GrantedEarly early) {
+            AcquireCall call = callToGrant(early.number());
+            if (call != null) {
+                acquires.grantedEarly(call, early.token());
+            }
         } else if (response instanceof Response.Recall recall) {
             recalled(recall, loop.nanoTime());
         } else if (response instanceof Response.WaitRefused refused) {
@@ -65,15 +72,21 @@ final class SessionUpdates {
 
     /** Handles a grant from a push or a keep-alive response. Duplicates are ignored. */
     private void granted(Response.Grant grant) {
-        AcquireCall call = acquires.find(grant.number());
-        if (session.endReason() != null || call == null) {
-            return;
-        }
-        if (session.isLeaseLive(loop.nanoTime())) {
+        holds.provisional().settle(grant.number());
+        AcquireCall call = callToGrant(grant.number());
+        if (call != null) {
             acquires.granted(call, grant);
-        } else {
-            keeper.lost(session, LossReason.LEASE_RAN_OUT, "");
         }
+    }
+
+    /** Returns the acquire if it is waiting and the lease lasts, or else null. */
+    private @Nullable AcquireCall callToGrant(long number) {
+        AcquireCall call = session.endReason() == null ? acquires.find(number) : null;
+        if (call != null && !session.isLeaseLive(loop.nanoTime())) {
+            keeper.lost(session, LossReason.LEASE_RAN_OUT, "");
+            return null;
+        }
+        return call;
     }
 
     /**

@@ -100,6 +100,48 @@ public enum Mutation {
             "return Math.max(Math.max(issued, boundFromCopy), above.orElse(0));",
             "return highestToken;"),
 
+    A_WAITER_GETS_THE_POSITION_OF_ITS_GRANT(
+            "lock/Claims", "waiter.ticket() == 0 ? tokenAt(position)", "true ? tokenAt(position)"),
+    A_WAITER_GETS_THE_LAST_TOKEN_PLUS_ONE(
+            "lock/Claims", "Math.max(waiter.ticket(),", "Math.max(0,"),
+    A_TICKET_IGNORES_THE_FLOOR("lock/Claims", "locks.get(waiter.name()).floor() + 1", "0"),
+    THE_FLOOR_IGNORES_SPARE_TOKENS(
+            "lock/Lock", "Math.max(floor, grant.lastToken())", "Math.max(floor, grant.token())"),
+    A_SNAPSHOT_FORGETS_THE_FLOOR("lock/Locks", ".withFloor(saved.floor())", ""),
+    A_LOCK_IS_HANDED_OVER_BELOW_THE_FLOOR(
+            "lock/Tickets", "next.ticket() > lock.floor()", "next.ticket() != 0"),
+    A_LOCK_IS_HANDED_OVER_WITHOUT_A_RELEASE(
+            "lock/Tickets",
+            "|| !isReleased.test(hold.claim())",
+            "",
+            "&& isReleased.test(waiter)",
+            "&& waiter.equals(lock.head())"),
+    A_HAND_OVER_SKIPS_A_WAITER_WITHOUT_A_TICKET(
+            "lock/Tickets",
+            "waiter -> waiter.ticket() > lock.floor()",
+            "waiter -> waiter.ticket() == 0 || waiter.ticket() > lock.floor()"),
+    A_WAITERS_RELEASE_IS_REFUSED("lock/LockCommands", "if (waiter == null) {", "if (true) {"),
+    A_QUERY_OVERTAKES_A_HAND_OVER(
+            "net/EarlyGrants", "awaitsRelease(name, arrivalNanos))", "false)"),
+    A_NEW_LEADER_VOUCHES_FOR_A_HOLDER_THAT_HAS_NOT_CAUGHT_UP(
+            "net/EarlyGrants", "!sessions.isCaughtUp(hold.claim().session())", "false"),
+    A_SESSION_CATCHES_UP_BEFORE_ITS_RELEASES(
+            "client/internal/request/RequestSender",
+            "session != null && resentReleases.isEmpty()",
+            "true"),
+    A_PROVISIONAL_HOLD_IS_EXTENDED(
+            "client/internal/session/ClientSession",
+            "holds.provisional().defer(hold, () -> extend(call))",
+            "false"),
+    A_PROVISIONAL_HOLD_IS_DETACHED(
+            "client/internal/session/ClientSession",
+            "holds.provisional().deferDetach(call.hold(), () -> release(call))",
+            "false"),
+    AN_EARLY_GRANT_RENEWS_THE_LEASE(
+            "client/internal/session/SessionUpdates",
+            "AcquireCall call = callToGrant(early.number());",
+            "session.confirm(loop.nanoTime()); AcquireCall call = callToGrant(early.number());"),
+
     A_KEEP_ALIVE_DOES_NOT_TELL_OF_A_GRANT(
             "lock/LockStateMachine", "return hold == null ?", "return true ?"),
 
