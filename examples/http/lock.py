@@ -11,6 +11,7 @@ RAFT_LOCK_SECRET_FILE.
 """
 from __future__ import annotations
 
+import atexit
 import base64
 import contextlib
 import http.client
@@ -22,10 +23,9 @@ import ssl
 import sys
 import threading
 import time
-import urllib.error
-import urllib.request
+import urllib.parse
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, ClassVar
 
 
 class LockError(Exception):
@@ -37,18 +37,25 @@ class LockError(Exception):
 
 
 class RaftLock:
-    """One hold of a lock, in a session of its own. Use it once, in `with`.
+    """One hold of a lock. Use it once, in `with`.
 
     Times are in seconds. If the lock can no longer be relied on, `on_lost` is
     called once, on another thread. Pass `token` to whatever the lock protects.
     If the lock was lost, the `with` raises LockError, unless its block has
     raised an exception. `credentials` are a user and its secret. `tls` says
     which CAs to trust.
+
+    No two holds share a session at a time. But a hold that follows another
+    within a second takes over its session and connections, which is faster.
     """
 
     # A wait keeps its place for 5 s: enough to get past one silent node.
     POLL = 1
     TIMEOUT = 3
+    LINGER = 1
+
+    # The holds that have been released, and whose sessions are still open.
+    _idle: ClassVar[list[RaftLock]] = []
 
     def __init__(self, urls: Sequence[str], name: str, *,
                  wait: float = math.inf, ttl: float = 30,
@@ -58,11 +65,16 @@ class RaftLock:
         if any("@" in url for url in urls):  # URLs appear in error messages.
             raise ValueError("a URL must not contain credentials: "
                              "pass the user and the secret separately")
+        if not all(url.startswith(("http://", "https://")) for url in urls):
+            raise ValueError("a URL must begin with http:// or https://")
         self.token = 0
         self._urls = [url.rstrip("/") for url in urls]
         self._name, self._on_lost = name, on_lost
         self._wait, self._ttl = wait, ttl
         self._credentials, self._tls = credentials, tls
+        self._pid = os.getpid()  # A forked child must not share a session.
+        self._settings = (self._pid, self._urls, ttl, credentials, tls)
+        self._connections: dict[str, http.client.HTTPConnection] = {}
         self._node = 0
         self._session = ""
         self._request_id = 1
@@ -72,10 +84,11 @@ class RaftLock:
         self._ended = threading.Event()
 
     def __enter__(self) -> RaftLock:
-        self._session = self._post(
-            "open-session", client=os.path.basename(sys.argv[0]),
-            pid=os.getpid(), ttlMillis=round(self._ttl * 1000),
-            secret=secrets.token_hex(16))["session"]
+        if not self._take_over_session():
+            self._session = self._post(
+                "open-session", client=os.path.basename(sys.argv[0]),
+                pid=self._pid, ttlMillis=round(self._ttl * 1000),
+                secret=secrets.token_hex(16))["session"]
         try:
             threading.Thread(target=self._keep_alive, daemon=True).start()
             grant = self._acquire()
@@ -100,6 +113,8 @@ class RaftLock:
             if held:
                 self._post("release", session=self._session,
                            requestId=self._request_id + 1, hold=self._holds[0])
+                self._linger()
+                return
         except LockError as error:
             if error.code == "UNREACHABLE":
                 return
@@ -131,9 +146,43 @@ class RaftLock:
         self._closed = True
         self._ended.set()
 
+    def _take_over_session(self) -> bool:
+        for last in self._idle[::-1]:
+            if (last._settings == self._settings
+                    and last._expires - self._now() > self._ttl / 2
+                    and last._leave_idle()):
+                self._session, self._node = last._session, last._node
+                self._request_id = last._request_id + 2
+                self._connections, last._connections = last._connections, {}
+                return True
+        return False
+
+    def _linger(self) -> None:
+        self._timer = threading.Timer(self.LINGER, self._close_if_idle)
+        self._timer.daemon = True
+        atexit.register(self._close_if_idle)
+        self._idle.append(self)
+        self._timer.start()
+
+    def _leave_idle(self) -> bool:
+        """Returns True to only one of the threads that want the session."""
+        try:
+            self._idle.remove(self)
+        except ValueError:
+            return False
+        self._timer.cancel()
+        atexit.unregister(self._close_if_idle)
+        return True
+
+    def _close_if_idle(self) -> None:
+        if self._pid == os.getpid() and self._leave_idle():
+            self._close_session()
+
     def _close_session(self) -> None:
         with contextlib.suppress(LockError):
             self._post("close-session", session=self._session)
+        for connection in list(self._connections.values()):
+            connection.close()
 
     def _acquire(self) -> dict[str, Any]:
         end = time.monotonic() + self._wait
@@ -176,7 +225,7 @@ class RaftLock:
         while True:
             url, sent = self._urls[node], self._now()
             try:
-                status, answer = self._send(f"{url}/v1/{operation}", fields)
+                status, answer = self._send(url, operation, fields)
                 if status < 500:
                     break
                 problem = answer["message"]
@@ -194,22 +243,35 @@ class RaftLock:
             self._expires = max(self._expires, sent + 0.99 * self._ttl)
         return answer
 
-    def _send(self, url: str, fields: object) -> tuple[int, dict[str, Any]]:
-        request = urllib.request.Request(url, json.dumps(fields).encode(),
-                                         {"Content-Type": "application/json"})
+    def _send(self, url: str, operation: str,
+              fields: object) -> tuple[int, dict[str, Any]]:
+        headers = {"Content-Type": "application/json"}
         if self._credentials:
             pair = base64.b64encode(":".join(self._credentials).encode())
-            request.add_unredirected_header("Authorization",
-                                            f"Basic {pair.decode()}")
+            headers["Authorization"] = f"Basic {pair.decode()}"
+        node = urllib.parse.urlsplit(url)
+        # Taken out while in use, so that a keep-alive gets another.
+        connection = self._connections.pop(url, None) or self._connect(node)
         try:
-            with urllib.request.urlopen(request, timeout=self.TIMEOUT,
-                                        context=self._tls) as ok:
-                return ok.status, json.load(ok)
-        except urllib.error.HTTPError as error:
-            with error:
-                if error.headers.get_content_type() != "application/json":
-                    raise  # The error page of a proxy.
-                return error.code, json.load(error)
+            connection.request("POST", f"{node.path}/v1/{operation}",
+                               json.dumps(fields).encode(), headers)
+            response = connection.getresponse()
+            if response.headers.get_content_type() != "application/json":
+                raise ValueError(f"HTTP status {response.status}")  # A proxy.
+            return response.status, json.load(response)
+        except BaseException:
+            connection.close()
+            raise
+        finally:
+            if self._connections.setdefault(url, connection) is not connection:
+                connection.close()
+
+    def _connect(self, node: urllib.parse.SplitResult
+                 ) -> http.client.HTTPConnection:
+        if node.scheme == "https":
+            return http.client.HTTPSConnection(
+                node.netloc, timeout=self.TIMEOUT, context=self._tls)
+        return http.client.HTTPConnection(node.netloc, timeout=self.TIMEOUT)
 
 
 def read_credentials() -> tuple[str, str] | None:

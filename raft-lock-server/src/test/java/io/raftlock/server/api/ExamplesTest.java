@@ -144,6 +144,37 @@ class ExamplesTest {
         assertThat(result.exitCode()).isOne();
     }
 
+    @Test
+    void aHoldInPythonTakesOverASessionThatIsIdleInItsOwnProcess() {
+        assumeInstalled("lock.py");
+        String program =
+                """
+                import os, runpy, sys
+                RaftLock = runpy.run_path("%s")["RaftLock"]
+                RaftLock.LINGER = 60
+                sys.argv[0] = "reuser"
+                def hold(name):
+                    return RaftLock([os.environ["RAFT_LOCK_URL"]], "reuse/" + name, ttl=60)
+                with hold("a") as first:
+                    pass
+                if os.fork() == 0:
+                    with hold("a") as child:
+                        print("child:", child._session == first._session)
+                    sys.exit()
+                os.wait()
+                with hold("a") as second, hold("b") as nested:
+                    print("next:", second._session == first._session, second.token > first.token)
+                    print("nested:", nested._session == first._session)
+                """;
+
+        Programs.Result result = run("python3", "-c", program.formatted(file("lock.py")));
+
+        assertThat(result.output()).contains("child: False", "next: True True", "nested: False");
+        assertThat(result.exitCode()).isZero();
+        assertThat(Http.at(cluster.url(0)).get("sessions").ok().findValuesAsText("name"))
+                .doesNotContain("reuser");
+    }
+
     /** Returns a program that evaluates an expression, if any, under the class of an example. */
     private static String[] block(String example, String work) {
         String python =
