@@ -8,6 +8,7 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.SessionId;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +145,40 @@ class EarlyHandOverTest extends SimulatedClient {
         cluster.letRequestsGo();
         loop.advance(ROUND_TRIP);
         assertThat(cluster.received(Request.KeepAlive.class).getLast().isCaughtUp()).isTrue();
+    }
+
+    @Test
+    void noReleaseGoesToALeaderThatTheSessionKnowsToBeDeposed() {
+        LockGrant grant = grantEarly();
+        SessionId session = session();
+        ScriptedCluster.Node deposed = cluster.nodes.get(0);
+        deposed.deposed = true;
+        deposed.up = false;
+        cluster.elect(1);
+        cluster.cutConnections();
+        loop.advance(Duration.ofMillis(500));
+        assertThat(cluster.nodes.get(1).received).anyMatch(Request.Attach.class::isInstance);
+
+        // A confirmation of its leadership can reach the old leader late.
+        cluster.answersInstead =
+                request ->
+                        request instanceof Request.Attach ? new Response.Attached(session) : null;
+        deposed.up = true;
+        deposed.received.clear();
+        cluster.kill(1);
+        cluster.kill(2);
+        CompletableFuture<?> release = grant.releaseAsync();
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(deposed.received)
+                .anyMatch(Request.KeepAlive.class::isInstance)
+                .noneMatch(Request.Release.class::isInstance);
+
+        cluster.answersInstead = _ -> null;
+        cluster.kill(0);
+        cluster.restart(1);
+        cluster.elect(1);
+        loop.advance(Duration.ofSeconds(2));
+        assertThat(release).isCompleted();
     }
 
     @Test
