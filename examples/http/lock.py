@@ -72,8 +72,6 @@ class RaftLock:
         self._name, self._on_lost = name, on_lost
         self._wait, self._ttl = wait, ttl
         self._credentials, self._tls = credentials, tls
-        self._pid = os.getpid()  # A forked child must not share a session.
-        self._settings = (self._pid, self._urls, ttl, credentials, tls)
         self._connections: dict[str, http.client.HTTPConnection] = {}
         self._node = 0
         self._session = ""
@@ -84,6 +82,9 @@ class RaftLock:
         self._ended = threading.Event()
 
     def __enter__(self) -> RaftLock:
+        self._pid = os.getpid()  # A forked child must not share a session.
+        self._settings = (self._pid, self._urls, self._ttl,
+                          self._credentials, self._tls)
         if not self._take_over_session():
             self._session = self._post(
                 "open-session", client=os.path.basename(sys.argv[0]),

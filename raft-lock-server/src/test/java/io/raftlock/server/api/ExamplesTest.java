@@ -157,8 +157,9 @@ class ExamplesTest {
                     return RaftLock([os.environ["RAFT_LOCK_URL"]], "reuse/" + name, ttl=60)
                 with hold("a") as first:
                     pass
+                child = hold("a")
                 if os.fork() == 0:
-                    with hold("a") as child:
+                    with child:
                         print("child:", child._session == first._session)
                     sys.exit()
                 os.wait()
