@@ -219,10 +219,11 @@ final class Call {
 
     void timedOut() {
         checkOnTime();
-        // A hold within the client refuses a try at once, whatever the log has.
-        boolean isRefusedLocally =
-                world.timeline.nowNanos() - beganNanos < Duration.ofMillis(1).toNanos()
-                        && !Collections.disjoint(program.mayHoldLocally, names);
+        // A hold within the client refuses a try without asking, whatever the log has.
+        boolean isUnsent =
+                !world.history.hasAcquire(metadata)
+                        || world.timeline.nowNanos() - beganNanos < Duration.ofMillis(1).toNanos();
+        boolean isRefusedLocally = isUnsent && !Collections.disjoint(program.mayHoldLocally, names);
         if (longest.isZero() && !isRefusedLocally) {
             program.releases.checkTaken(this);
         }

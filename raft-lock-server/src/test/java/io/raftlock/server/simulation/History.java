@@ -7,6 +7,7 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Claim;
+import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Snapshot;
@@ -33,6 +34,7 @@ final class History {
     private Model model = models.get(0);
     private final Map<Long, Seen> byIndex = new HashMap<>();
     private final Set<Released> arrivedReleases = new HashSet<>();
+    private final Set<String> loggedMetadata = new HashSet<>();
     private Snapshot state = Snapshot.EMPTY;
     private long entries;
 
@@ -41,6 +43,12 @@ final class History {
      * which is returned.
      */
     boolean applied(long index, Entry entry, Applied effect, Supplier<Snapshot> after) {
+        for (Command command : entry.commands()) {
+            if (command instanceof Command.Numbered numbered
+                    && numbered.request() instanceof Request.Acquire acquire) {
+                loggedMetadata.add(acquire.lock().metadata());
+            }
+        }
         Seen seen = byIndex.get(index);
         if (seen != null) {
             require(
@@ -210,5 +218,10 @@ final class History {
 
     List<Grant> holds(LockName name) {
         return model.lock(name).holds();
+    }
+
+    /** Whether an acquire with this metadata has been applied. */
+    boolean hasAcquire(String metadata) {
+        return loggedMetadata.contains(metadata);
     }
 }

@@ -61,6 +61,12 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void aLocalHoldMayRefuseATryOnASlowLoopWhileAReleaseIsLost() {
+        assertThat(Simulation.run(Narrowed.LOST_RELEASES.schedule(1_042_961)).grants())
+                .isPositive();
+    }
+
     private void run(long seed) {
         try {
             Simulation.Result result = Simulation.run(Schedule.withTraits(seed));
