@@ -46,7 +46,7 @@ public final class AcquireOptions {
         return new AcquireOptions(values.with(change), policy);
     }
 
-    /** Returns the default options: a hold lasts as long as its session, and has no metadata. */
+    /** Returns the default options: a hold lasts as long as its session. */
     public static AcquireOptions defaults() {
         return DEFAULTS;
     }
@@ -90,7 +90,8 @@ public final class AcquireOptions {
 
     /**
      * Attaches a string that is shown to anyone who looks up the holder of the lock ({@link
-     * RaftLockClient#describe}).
+     * RaftLockClient#describe}). Without it, a blocking acquire of a lock that is not cached shows
+     * the name of its thread.
      *
      * @param text at most 1024 bytes of UTF-8
      * @throws IllegalArgumentException if the text is longer

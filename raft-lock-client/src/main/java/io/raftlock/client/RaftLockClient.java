@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -383,6 +384,35 @@ public final class RaftLockClient implements AutoCloseable {
 
         private Builder() {}
 
+        /** As {@link #fromEnvironment(Map)}, with the environment of this process. */
+        public Builder fromEnvironment() {
+            return fromEnvironment(System.getenv());
+        }
+
+        /**
+         * Takes settings from the variables that the commands read: {@code RAFT_LOCK_ENDPOINTS},
+         * {@code RAFT_LOCK_CLUSTER}, {@code RAFT_LOCK_CA}, {@code RAFT_LOCK_SERVER_NAME}, {@code
+         * RAFT_LOCK_CERT} with {@code RAFT_LOCK_KEY}, and {@code RAFT_LOCK_USER} with {@code
+         * RAFT_LOCK_SECRET_FILE}. A variable that is unset or blank leaves its setting as it is. A
+         * CA, a certificate or a server name turns TLS on.
+         *
+         * @throws IllegalArgumentException if a value is invalid, one of a pair is missing, or the
+         *     secret cannot be read
+         */
+        public Builder fromEnvironment(Map<String, String> environment) {
+            Variables variables = new Variables(Objects.requireNonNull(environment, "environment"));
+            endpoints =
+                    variables
+                            .parse("ENDPOINTS", list -> Endpoints.parse(list.split("[,\\s]+", 0)))
+                            .orElse(endpoints);
+            cluster = variables.parse("CLUSTER", ClusterPin::parse).orElse(cluster);
+            variables.credentials().ifPresent(this::credentials);
+            variables
+                    .tls(Objects.requireNonNullElse(tls, TlsOptions.defaults()))
+                    .ifPresent(this::tls);
+            return this;
+        }
+
         /**
          * Sets the client addresses of one or more nodes; the client discovers the others from the
          * cluster, and follows membership changes. Replaces any addresses set earlier.
@@ -664,7 +694,7 @@ public final class RaftLockClient implements AutoCloseable {
             if (endpoints.isEmpty()) {
                 throw new IllegalStateException(
                         "a client needs the address of at least one node; call"
-                                + " endpoints(\"host:port\")");
+                                + " endpoints(\"host:port\"), or set RAFT_LOCK_ENDPOINTS for fromEnvironment()");
             }
         }
 

@@ -80,6 +80,11 @@ public record LockRequest(
         return isUnchanged ? this : with(terms.withCaching(isCached, inUse));
     }
 
+    /** Returns a copy with other metadata. */
+    public LockRequest withMetadata(String text) {
+        return new LockRequest(name, owner, maxHoldMillis, text, mode, terms);
+    }
+
     private LockRequest with(AcquireTerms newTerms) {
         return new LockRequest(name, owner, maxHoldMillis, metadata, mode, newTerms);
     }

@@ -57,6 +57,7 @@ class NullArgumentTest extends SimulatedClient {
                     Map.entry(CompletionStage.class, CompletableFuture.completedFuture(1)),
                     Map.entry(Path.class, Path.of("file")),
                     Map.entry(char[].class, new char[1]),
+                    Map.entry(Map.class, Map.of()),
                     Map.entry(Executor.class, (Executor) Runnable::run),
                     Map.entry(SessionListener.class, new SessionListener() {}));
 

@@ -89,13 +89,7 @@ public final class BlockingAcquires {
             return tryOnce(spec);
         }
         long deadline = Durations.deadline(loop, timeoutNanos);
-        loop.requireOffLoop();
-        AcquireCall call =
-                submitter.newCall(
-                        spec,
-                        submitter.waitModeFor(timeoutNanos),
-                        CallPromise.forThisThread(loop),
-                        null);
+        AcquireCall call = newCall(spec, submitter.waitModeFor(timeoutNanos));
         AcquireCall.OutageRule outageRule = submitter.outageRule(spec, timeoutNanos);
         call.setOutageRule(outageRule);
 
@@ -152,10 +146,15 @@ public final class BlockingAcquires {
     }
 
     private AcquireCall submit(AcquireSpec spec, WaitMode waitMode) {
+        AcquireCall call = newCall(spec, waitMode);
+        submitter.submit(call);
+        return call;
+    }
+
+    private AcquireCall newCall(AcquireSpec spec, WaitMode waitMode) {
         loop.requireOffLoop();
         AcquireCall call = submitter.newCall(spec, waitMode, CallPromise.forThisThread(loop), null);
-
-        submitter.submit(call);
+        call.nameThread(Thread.currentThread());
         return call;
     }
 }

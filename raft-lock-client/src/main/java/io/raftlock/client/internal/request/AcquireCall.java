@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * waiting for it. Its promise completes with the hold, or empty if the lock was not available.
  */
 public final class AcquireCall extends NumberedRequest {
+    /** Keeps any thread's name far below the limit on metadata. */
+    private static final int MAX_THREAD_NAME_CHARS = 100;
+
     private final AcquireSpec spec;
     private final WaitMode waitMode;
     private final CallPromise<Optional<Hold>> promise;
@@ -58,6 +61,9 @@ public final class AcquireCall extends NumberedRequest {
 
     /** Set before the call is shared with other threads. */
     private OutageRule outageRule = OutageRule.NEVER;
+
+    /** The request as the cluster gets it. Set before the call is shared with other threads. */
+    private LockRequest sentLock;
 
     /** When the caller began to wait. Set before the call is shared with other threads. */
     private long waitStartNanos;
@@ -138,6 +144,7 @@ public final class AcquireCall extends NumberedRequest {
             RoundTrip roundTrip,
             OpenCalls openCalls) {
         this.spec = spec;
+        this.sentLock = spec.lock();
         this.readHold = spec.readHold();
         this.waitMode = waitMode;
         this.promise = promise;
@@ -197,6 +204,23 @@ public final class AcquireCall extends NumberedRequest {
      */
     public void nestIn(Hold hold) {
         enclosingHold = hold;
+    }
+
+    /**
+     * Names the caller's thread in the metadata, unless there is some. A cached hold serves many
+     * threads, and a candidate's metadata is its address.
+     */
+    public void nameThread(Thread caller) {
+        if (lock().metadata().isEmpty() && spec.cacheNanos() == 0 && !options().isPatient) {
+            String name = caller.getName().isEmpty() ? "#" + caller.threadId() : caller.getName();
+            sentLock =
+                    lock().withMetadata(
+                                    "thread "
+                                            + name.substring(
+                                                    0,
+                                                    Math.min(
+                                                            name.length(), MAX_THREAD_NAME_CHARS)));
+        }
     }
 
     /** Marks this call as an upgrade of the given read hold to a write hold. */
@@ -553,8 +577,8 @@ public final class AcquireCall extends NumberedRequest {
         boolean isCached = spec.cacheNanos() > 0;
         LockRequest lock =
                 isTry() || triesFirst
-                        ? lock().withCaching(isCached, List.of())
-                        : lock().untimed().withCaching(isCached, spec.inUse());
+                        ? sentLock.withCaching(isCached, List.of())
+                        : sentLock.untimed().withCaching(isCached, spec.inUse());
         boolean shouldQueue = mayQueue() && !triesFirst;
         ExtraTerms extras =
                 enclosingHold == null || enclosingHold.hasEnded()
