@@ -62,7 +62,7 @@ public final class ApiListener implements AutoCloseable {
         // Waiting acquires may use only three quarters of the connections, so that holders can
         // still connect to release their locks.
         endpoints.addAll(new LockEndpoints(gateway, maxConnections - maxConnections / 4).all());
-        endpoints.addAll(new OperatorEndpoints(gateway).all());
+        endpoints.addAll(new OperatorEndpoints(gateway, node).all());
         endpoints.addAll(new HistoryEndpoints(gateway, connector).all());
         endpoints.addAll(new NodeEndpoints(config, node, loop).all());
         routes = new Routes(endpoints, new BrowserGuard(config));

@@ -78,7 +78,15 @@ final class NodeEndpoints {
     private CompletableFuture<ObjectNode> activity(Call call) {
         long afterMillis = call.fields().number("after", 0, Long.MAX_VALUE, 0);
         ObjectNode json = JSON.valueToTree(node.activity(afterMillis));
-        json.set("oldest", JSON.valueToTree(node.lockAges().orElse(null)));
+        json.set(
+                "oldest",
+                node.lockAges()
+                        .map(
+                                ages ->
+                                        Replies.object()
+                                                .put("holdMillis", ages.holdMillis())
+                                                .put("waitMillis", ages.waitMillis()))
+                        .orElse(null));
         return CompletableFuture.completedFuture(json);
     }
 }

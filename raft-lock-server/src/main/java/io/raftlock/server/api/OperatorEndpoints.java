@@ -10,7 +10,9 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
+import io.raftlock.server.metrics.LockAges;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +34,11 @@ final class OperatorEndpoints {
     private static final Pattern SESSION_ID = Pattern.compile("[0-9a-f]{1,16}");
 
     private final Gateway gateway;
+    private final ApiNode node;
 
-    OperatorEndpoints(Gateway gateway) {
+    OperatorEndpoints(Gateway gateway, ApiNode node) {
         this.gateway = gateway;
+        this.node = node;
     }
 
     List<Endpoint> all() {
@@ -45,6 +49,7 @@ final class OperatorEndpoints {
                 Endpoint.get("/v1/sessions", this::sessions, "cursor", "limit"),
                 Endpoint.get("/v1/session-locks", this::sessionLocks, "id"),
                 Endpoint.get("/v1/graph", this::graph, "prefix"),
+                Endpoint.get("/v1/oldest-hold", this::oldestHold),
                 Endpoint.get("/v1/caller", this::caller),
                 Endpoint.post(
                         "/v1/force-release",
@@ -127,9 +132,28 @@ final class OperatorEndpoints {
                 .thenApply(waits -> LockJson.graph((Response.Waits) waits));
     }
 
-    private CompletableFuture<ObjectNode> caller(Call call) {
+    private CompletableFuture<ObjectNode> oldestHold(Call call) {
+        String name = node.lockAges().map(LockAges::oldestLock).orElse("");
+        return userOf(call)
+                .thenApply(
+                        user ->
+                                !name.isEmpty()
+                                        && user.rights().stream()
+                                                .anyMatch(
+                                                        right ->
+                                                                right.allows(
+                                                                        Right.Action.INSPECT,
+                                                                        name)))
+                .thenApply(isVisible -> Replies.object().put("name", isVisible ? name : null));
+    }
+
+    private CompletableFuture<Response.User> userOf(Call call) {
         return ask(call, Request.DescribeCaller::new)
-                .thenApply(answer -> ((Response.Users) answer).users().get(0))
+                .thenApply(answer -> ((Response.Users) answer).users().get(0));
+    }
+
+    private CompletableFuture<ObjectNode> caller(Call call) {
+        return userOf(call)
                 .thenApply(
                         user ->
                                 Replies.object()

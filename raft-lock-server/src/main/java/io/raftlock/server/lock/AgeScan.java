@@ -33,6 +33,7 @@ public final class AgeScan {
     private int count;
     private long cursor;
     private long oldestHoldMillis = Long.MAX_VALUE;
+    private String oldestLock = "";
     private long oldestWaitMillis = Long.MAX_VALUE;
 
     /**
@@ -62,6 +63,7 @@ public final class AgeScan {
     public void repeat(AgeScan previous) {
         firstSeenMillis.putAll(previous.firstSeenMillis);
         oldestHoldMillis = previous.oldestHoldMillis;
+        oldestLock = previous.oldestLock;
         oldestWaitMillis = previous.oldestWaitMillis;
     }
 
@@ -81,7 +83,7 @@ public final class AgeScan {
                     mutableLocks.add(lock);
                 }
             } else if (hold.sinceMillis() < oldestHoldMillis && !isIgnored(lock)) {
-                examineHold(hold);
+                examineHold(lock, hold);
             }
             cursor = lock.sequence();
         }
@@ -97,6 +99,11 @@ public final class AgeScan {
         return Math.max(0, clockMillis - oldestHoldMillis);
     }
 
+    /** Returns the name of the lock with the oldest hold found so far, or an empty string. */
+    public String oldestLock() {
+        return oldestLock;
+    }
+
     /** Returns the age of the oldest wait found so far, or 0 if there is none. */
     public long waitMillis() {
         return Math.max(0, clockMillis - oldestWaitMillis);
@@ -104,7 +111,7 @@ public final class AgeScan {
 
     private void examine(@Nullable Lock lock) {
         if (lock != null) {
-            examineHold(lock.oldestGrant());
+            examineHold(lock, lock.oldestGrant());
             for (Claim waiter : lock.waiters(FIRST_WAITERS)) {
                 oldestWaitMillis = Math.min(oldestWaitMillis, sinceMillis(waiter));
             }
@@ -120,9 +127,14 @@ public final class AgeScan {
     }
 
     /** The age of a cached hold means nothing, as it spans any number of uses. */
-    private void examineHold(@Nullable Grant hold) {
-        if (hold != null && !hold.isCached() && hasHolder(hold) && hold.sinceMillis() != 0) {
-            oldestHoldMillis = Math.min(oldestHoldMillis, hold.sinceMillis());
+    private void examineHold(Lock lock, @Nullable Grant hold) {
+        if (hold != null
+                && !hold.isCached()
+                && hasHolder(hold)
+                && hold.sinceMillis() != 0
+                && hold.sinceMillis() < oldestHoldMillis) {
+            oldestHoldMillis = hold.sinceMillis();
+            oldestLock = lock.name().value();
         }
     }
 

@@ -21,6 +21,8 @@ import java.util.Optional;
  * the caller keeps entries from being applied.
  */
 public final class LockStateMachine {
+    private static final List<Command> IDLE_STAMP = List.of(new Command.Stamp());
+
     private final Access access;
     private final Footprint footprint = new Footprint();
     private final Rules rules;
@@ -49,6 +51,7 @@ public final class LockStateMachine {
     private final Epoch epoch;
 
     private long appliedIndex;
+    private long changedIndex;
     private long clockMillis;
     private Membership membership;
     private List<Notice> notices = new ArrayList<>();
@@ -124,6 +127,9 @@ public final class LockStateMachine {
         Invariant.check(index > appliedIndex, "entries must be applied once, in order");
         appliedIndex = index;
         clockMillis = Math.max(clockMillis, entry.stampMillis());
+        if (!entry.commands().equals(IDLE_STAMP) || hasDeferredWork(clockMillis)) {
+            changedIndex = index;
+        }
         notices = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
         Applied effect = new Applied(outcomes, notices, new ArrayList<>());
@@ -187,6 +193,11 @@ public final class LockStateMachine {
     /** The log index of the last entry applied, or 0. */
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** Returns the last index at which this instance did more than advance its clock, or 0. */
+    public long changedIndex() {
+        return changedIndex;
     }
 
     /** The cluster clock, in milliseconds: the highest timestamp of any applied entry. */

@@ -41,7 +41,7 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
     private volatile Optional<LockAges> latest = Optional.empty();
     private @Nullable AgeScan lastScan;
 
-    /** The applied index at which the last finished scan began. */
+    /** The last change before the last finished scan began. */
     private long scannedIndex = -1;
 
     public LockAgeWatch(ReplicatedLog log) {
@@ -81,7 +81,7 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
     }
 
     private LockAges measure(AgeScan scan) throws InterruptedException {
-        long index = log.read(LockStateMachine::appliedIndex);
+        long index = log.read(LockStateMachine::changedIndex);
         if (lastScan != null && index == scannedIndex) {
             scan.repeat(lastScan);
         } else {
@@ -94,7 +94,7 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
         }
         lastScan = scan;
         scannedIndex = index;
-        return new LockAges(scan.holdMillis(), scan.waitMillis());
+        return new LockAges(scan.holdMillis(), scan.waitMillis(), scan.oldestLock());
     }
 
     private void read(Consumer<Inventory> reader) {

@@ -440,9 +440,10 @@ final class LeaderTerm {
         }
     }
 
+    /** A new leader resumes from the last stamp, so deadlines and ages need a recent one. */
     private static boolean isStampDue(LockStateMachine state, long clockMillis) {
         return state.hasDeferredWork(clockMillis)
-                || (state.hasDeadlines()
+                || ((state.hasDeadlines() || state.holdCount() > 0)
                         && clockMillis - state.clockMillis() >= IDLE_STAMP_INTERVAL_MILLIS);
     }
 

@@ -254,6 +254,16 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Done"}}}
         4XX: {$ref: "#/components/responses/Refused"}
         5XX: {$ref: "#/components/responses/Unsettled"}
+  /v1/oldest-hold:
+    get:
+      operationId: describeOldestHold
+      summary: Name the lock with the oldest hold
+      responses:
+        "200":
+          description: Done
+          content: {application/json: {schema: {$ref: "#/components/schemas/OldestHold"}}}
+        4XX: {$ref: "#/components/responses/Refused"}
+        5XX: {$ref: "#/components/responses/Unsettled"}
   /v1/caller:
     get:
       operationId: describeCaller
@@ -705,6 +715,12 @@ components:
           description: "Whether each other voter is reachable; empty unless this node is the leader"
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}}
         oldest: {$ref: "#/components/schemas/Ages"}
+    OldestHold:
+      type: object
+      required: [name]
+      additionalProperties: true
+      properties:
+        name: {type: [string, "null"], description: "Null if this node is not the leader, there is no hold, or the caller may not inspect its lock"}
     Ages:
       type: [object, "null"]
       description: "The ages of the oldest hold and wait, or 0 if there is none; null unless this node is the leader"

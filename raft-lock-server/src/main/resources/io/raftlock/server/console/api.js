@@ -72,6 +72,24 @@ export async function list(name, { prefix, cursor }) {
     return { rows, next };
 }
 
+/**
+ * Reads a page of locks. A cursor is valid only on the leader that issued it, so under another one
+ * this finds the page by its number.
+ */
+export async function listLocks({ prefix, cursor, page }) {
+    try {
+        return await list('locks', { prefix, cursor });
+    } catch (failure) {
+        if (failure.status !== 400 || !cursor) throw failure;
+    }
+    let found = await list('locks', { prefix });
+    for (let number = 1; number < Number(page); number++) {
+        if (!found.next) return { rows: [] };
+        found = await list('locks', { prefix, cursor: found.next });
+    }
+    return found;
+}
+
 const utf8 = (text) => String.fromCharCode(...new TextEncoder().encode(text));
 
 /** Keeps the credentials if the cluster accepts them. Without a user, the secret is the admin secret. */
@@ -87,7 +105,8 @@ export function signOut() {
 
 export const isSignedIn = () => authorization !== null;
 
-/** Only decides which buttons are shown: the cluster checks each request itself. */
+/** Only decides what is shown: the cluster checks each request itself. */
 export function may(caller, wanted, name = '') {
-    return caller.rights.some(({ right, prefix }) => [wanted, 'administer'].includes(right) && name.startsWith(prefix));
+    const implies = (right) => wanted === 'inspect' || [wanted, 'administer'].includes(right);
+    return caller.rights.some(({ right, prefix }) => implies(right) && name.startsWith(prefix));
 }

@@ -112,7 +112,7 @@ function render() {
 function view() {
     const { page, parameters } = route;
     const body = content.value && page.render(content.value.loaded, parameters, content.value.caller);
-    if (page.frame && node.value) return page.frame(body ?? whyNothing(), node.value);
+    if (page.frame && node.value) return page.frame(body ?? whyNothing(), node.value, content.value?.loaded);
     return body ? [body, page.past && pastView()] : [card(null, whyNothing()), pager(route.name, parameters)];
 }
 

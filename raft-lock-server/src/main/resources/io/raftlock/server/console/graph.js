@@ -10,10 +10,10 @@ import { LOCK_COLUMNS } from './locks.js';
 import {
     card,
     column,
-    empty,
     foreign,
     lockAddress,
     note,
+    nothingVisible,
     process,
     sessionAddress,
     table,
@@ -31,10 +31,10 @@ export const graph = {
     hasSearch: true,
     load: ({ prefix }) => get('graph', { prefix }),
     alerts: deadlocks,
-    render({ locks, complete }) {
+    render({ locks, complete }, parameters, caller) {
         const partial =
             (!complete || locks.length > LOCKS_DRAWN) && note('More locks may have waiters: filter by name.');
-        if (locks.length === 0) return card(null, empty('No lock with waiters was found.'), partial);
+        if (locks.length === 0) return card(null, nothingVisible(caller, 'No lock with waiters was found'), partial);
         const named = withDistinctNames(locks);
         const trees = forest(cyclesFirst(named).slice(0, LOCKS_DRAWN));
         return [

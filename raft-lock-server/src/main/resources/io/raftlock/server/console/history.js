@@ -3,7 +3,20 @@
 import { get, query } from './api.js';
 import { html } from './dom.js';
 import { NONE, capital, count, day, duration, inLocalTime, latency, preciseTime, printable, timeZone } from './format.js';
-import { badge, card, client, column, empty, foreign, lockLink, note, numberColumn, pager, table } from './parts.js';
+import {
+    badge,
+    card,
+    client,
+    column,
+    empty,
+    foreign,
+    lockLink,
+    note,
+    nothingVisible,
+    numberColumn,
+    pager,
+    table,
+} from './parts.js';
 import { periodForm } from './period.js';
 import { holderName, isHeld, timeline } from './timeline.js';
 
@@ -78,23 +91,23 @@ export const history = {
             get('history', { prefix, since, until, cursor, lost: true, limit: LOSSES_PER_PAGE }),
             get('top', { prefix, by, families }),
         ]),
-    render: ([losses, top], parameters) =>
-        html('div', { class: 'columns wide' }, recentLosses(losses, parameters), busiest(top, parameters)),
+    render: ([losses, top], parameters, caller) =>
+        html('div', { class: 'columns wide' }, recentLosses(losses, parameters, caller), busiest(top, parameters, caller)),
 };
 
-function recentLosses(found, parameters) {
+function recentLosses(found, parameters, caller) {
     return card(
         'Recent losses',
         periodForm(parameters),
         found.holds.length > 0
             ? holdTable('Recent losses', found, [LOST_LOCK, HOLDER, ENDED, column('Cause', cause)])
-            : none('losses', found, parameters),
+            : none('losses', found, parameters, caller),
         caveats(found),
         pager('history', parameters, found.cursor, ['Newest losses', 'Older losses']),
     );
 }
 
-function busiest({ locks, windowMillis }, parameters) {
+function busiest({ locks, windowMillis }, parameters, caller) {
     const view = ([by, text]) => [text, { ...parameters, by }, by === (parameters.by ?? 'grants')];
     const isByFamily = parameters.families === 'true';
     const columns = [isByFamily ? FAMILY : LOCK, ...BUSY_COLUMNS];
@@ -105,7 +118,7 @@ function busiest({ locks, windowMillis }, parameters) {
             ['Single locks', { ...parameters, families: null }, !isByFamily],
             ['Families', { ...parameters, families: true }, isByFamily],
         ]),
-        locks.length > 0 ? table('Busiest locks', locks, ({ name }) => name, columns) : empty('None.'),
+        locks.length > 0 ? table('Busiest locks', locks, ({ name }) => name, columns) : nothingVisible(caller, 'None'),
         note(`In the last ${duration(windowMillis).replace(/ 0 s$/, '')}.`),
     );
 }
@@ -123,9 +136,11 @@ function holdTable(label, { holds }, columns) {
     return html('div', { class: 'holds' }, table(label, holds, key, shown));
 }
 
-function none(what, { cursor }, { since, until }) {
+/** @param caller is given unless the page is that of one lock, which the caller may inspect */
+function none(what, { cursor }, { since, until }, caller) {
     if (cursor) return empty(`None so far: the search continues with older ${what}.`);
-    return empty(`No ${what} are recorded${since || until ? ` in this period (${timeZone})` : ''}.`);
+    const text = `No ${what} are recorded${since || until ? ` in this period (${timeZone})` : ''}`;
+    return caller ? nothingVisible(caller, text) : empty(text, '.');
 }
 
 const about = (estimated) => (estimated ? '≈\u00a0' : '');

@@ -1,6 +1,6 @@
 // The list of locks, and one lock with its queue and its history.
 
-import { get, list, may } from './api.js';
+import { get, listLocks, may } from './api.js';
 import { isEnding, releaseButton } from './dialogs.js';
 import { html } from './dom.js';
 import { NONE, capital, count, printable } from './format.js';
@@ -13,6 +13,7 @@ import {
     foreign,
     lockLink,
     note,
+    nothingVisible,
     numberColumn,
     oldestHolder,
     optionalDuration,
@@ -33,19 +34,19 @@ export const LOCK_COLUMNS = [
 export const locks = {
     title: () => 'Locks',
     hasSearch: true,
-    load: (parameters) => list('locks', parameters),
-    render: ({ rows, next }, parameters) => [
+    load: listLocks,
+    render: ({ rows, next }, parameters, caller) => [
         card(
             null,
             rows.length > 0
                 ? table('Locks, oldest first', rows, ({ name }) => name, LOCK_COLUMNS)
-                : noLocks(parameters, next),
+                : noLocks(parameters, next, caller),
         ),
-        pager('locks', parameters, next),
+        pager('locks', { ...parameters, page: parameters.cursor ? Number(parameters.page ?? 2) + 1 : 2 }, next),
     ],
 };
 
-function noLocks({ prefix, cursor }, next) {
+function noLocks({ prefix, cursor }, next, caller) {
     if (next) {
         return empty(
             'None so far: the search continues on the next page.',
@@ -53,7 +54,8 @@ function noLocks({ prefix, cursor }, next) {
         );
     }
     if (cursor) return empty('No more locks.');
-    if (!prefix) return empty('No lock is in use.');
+    if (!prefix) return nothingVisible(caller, 'No lock is in use');
+    if (!may(caller, 'inspect', prefix)) return nothingVisible(caller, ['No lock in use begins with ', foreign(prefix)]);
     return empty('No lock in use begins with ', foreign(prefix), '. See the history of ', lockLink({ name: prefix }), '.');
 }
 

@@ -5,33 +5,33 @@ import { deadlocks } from './cycles.js';
 import { html } from './dom.js';
 import { NONE, capital, count, duration, latency, plural, rounded, sentence } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
-import { badge, banner, card, column, empty, note, table, tiles } from './parts.js';
+import { badge, banner, card, column, empty, lockAddress, note, nothingVisible, table, tiles } from './parts.js';
 import { plot } from './plot.js';
 
 const QUEUES_SHOWN = 3;
 
 export const overview = {
     title: () => 'Overview',
-    load: () => get('graph'),
-    render: ({ locks }) =>
+    load: async () => ({ ...(await get('graph')), oldestLock: (await get('oldest-hold')).name }),
+    render: ({ locks }, parameters, caller) =>
         locks.length === 0
-            ? empty('No lock with waiters was found.')
+            ? nothingVisible(caller, 'No lock with waiters was found')
             : table('Longest queues', locks.slice(0, QUEUES_SHOWN), (lock) => lock.name, LOCK_COLUMNS),
     alerts: deadlocks,
     frame,
 };
 
 /** Needs neither a leader nor credentials. */
-function frame(queues, { cluster, peers, samples, oldest }) {
+function frame(queues, { cluster, peers, samples, oldest }, loaded) {
     const last = samples.at(-1);
-    const withAge = (amount, millis) => [count(amount), amount > 0 && age(millis, cluster)];
+    const withAge = (amount, millis, name) => [count(amount), amount > 0 && age(millis, cluster, name)];
     return [
         tiles({
             Leader: cluster.leader ?? 'None',
             'Failure tolerance': tolerance(cluster),
             Term: count(cluster.term),
             Sessions: last ? count(last.counts.sessions) : NONE,
-            'Locks held': last ? withAge(last.counts.holds, oldest?.holdMillis) : NONE,
+            'Locks held': last ? withAge(last.counts.holds, oldest?.holdMillis, loaded?.oldestLock) : NONE,
             Waiters: last ? withAge(last.counts.waiters, oldest?.waitMillis) : NONE,
             'Grants per second': last ? rounded(last.perSecond.granted) : NONE,
         }),
@@ -68,9 +68,9 @@ function pointerToLeader({ leader, node, members }) {
 }
 
 /** Only the leader measures ages. An age is 0 if all such locks are ignored. */
-function age(millis, cluster) {
+function age(millis, cluster, name) {
     if (follows(cluster)) return note(`Oldest: see ${cluster.leader}`);
-    return millis > 0 && note(`Oldest: ${duration(millis)}`);
+    return millis > 0 && note('Oldest: ', name ? html('a', { href: lockAddress(name) }, duration(millis)) : duration(millis));
 }
 
 /** Only the leader has peers: they tell whether replication works. An awaited member need not run yet. */

@@ -1,12 +1,16 @@
 // What several pages are made of. A tone is "good", "warn", "bad", "info" or empty.
 
-import { query } from './api.js';
+import { may, query } from './api.js';
 import { html } from './dom.js';
 import { NONE, count, duration, printable } from './format.js';
 
 export const card = (title, ...content) => html('section', { class: 'card' }, title && html('h2', {}, title), content);
 
 export const empty = (...text) => html('p', { class: 'empty' }, text);
+
+/** Says that there is nothing to show. A caller whose rights may hide something is told so. */
+export const nothingVisible = (caller, text, limit = 'among the locks that you may inspect') =>
+    empty(text, may(caller, 'inspect') ? '.' : ` ${limit}.`);
 
 export const note = (...text) => html('small', {}, text);
 

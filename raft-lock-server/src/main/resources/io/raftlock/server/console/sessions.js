@@ -3,7 +3,7 @@
 import { list, may } from './api.js';
 import { endSessionButton } from './dialogs.js';
 import { count, duration, latency } from './format.js';
-import { badge, card, client, column, empty, foreign, numberColumn, pager, sessionIdLink, table } from './parts.js';
+import { badge, card, client, column, foreign, nothingVisible, numberColumn, pager, sessionIdLink, table } from './parts.js';
 
 export const sessions = {
     title: () => 'Sessions',
@@ -22,7 +22,9 @@ export const sessions = {
         return [
             card(
                 null,
-                page.rows.length > 0 ? table('Sessions', page.rows, ({ id }) => id, columns) : empty('No sessions.'),
+                page.rows.length > 0
+                    ? table('Sessions', page.rows, ({ id }) => id, columns)
+                    : nothingVisible(caller, 'No sessions', 'that you may inspect'),
             ),
             pager('sessions', parameters, page.next),
         ];

@@ -121,6 +121,10 @@ class ConsoleIT {
         browser.await(".tiles", "Locks held1Oldest: see " + id(cluster.leader()));
         open(cluster.leader());
         browser.await(".tiles", "Locks held1Oldest: ", " sWaiters1Oldest: ", " sGrants");
+
+        browser.click(".tiles a");
+        browser.await("h1", "nightly");
+        browser.await("[data-label=Metadata]", "thread " + Thread.currentThread().getName());
     }
 
     @Test
@@ -175,6 +179,11 @@ class ConsoleIT {
         browser.await("#view", "row/", "First page");
         shown.addAll(browser.texts("td a"));
         assertThat(shown).containsExactlyInAnyOrderElementsOf(names);
+
+        // As under the next leader, which does not know this cursor.
+        browser.go("locks", "Next page");
+        browser.go("locks?page=2&cursor=0-1", "row/", "First page");
+        assertThat(browser.texts("td a")).isEqualTo(shown.subList(100, 120));
 
         browser.click("#prefix");
         browser.type("row/15", Keys.ENTER);
@@ -457,6 +466,16 @@ class ConsoleIT {
         browser.go("lock?name=stock", "billing");
         assertThat(browser.texts(ACTION)).isEmpty();
         browser.go("lock?name=wages", "may not inspect");
+        browser.go(
+                "locks?prefix=wages",
+                "No lock in use begins with wages among the locks that you may inspect.");
+        browser.go("sessions", "No sessions that you may inspect.");
+        browser.go(
+                "history?prefix=stock",
+                "No losses are recorded among the locks that you may inspect.");
+        browser.go(
+                "session?id=" + billing.sessionId().orElseThrow(),
+                "It is not waiting for any lock that you may inspect.");
         browser.go("lock?name=orders", "billing", "Release…");
 
         cluster.closeClients();

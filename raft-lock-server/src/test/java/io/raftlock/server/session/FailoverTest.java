@@ -236,6 +236,24 @@ class FailoverTest {
     }
 
     @Test
+    void theAgeOfAHoldInAnIdleClusterSurvivesAFailover() {
+        leaders.advance(1_000);
+        SessionId session = leaders.open(TTL_MILLIS);
+        leaders.lock(session, 1, "k", 0);
+        long sinceMillis = leaders.clockMillis();
+        leaders.advance(80_000, () -> leaders.keepAlive(session, new ArrayList<>()));
+        long changedIndex = leaders.machine.changedIndex();
+
+        leaders.nextLeader();
+        assertThat(leaders.clockMillis() - sinceMillis).isBetween(78_900L, 81_000L);
+
+        leaders.advance(5_000, () -> leaders.keepAlive(session, new ArrayList<>()));
+        assertThat(leaders.machine.changedIndex())
+                .isEqualTo(changedIndex)
+                .isLessThan(leaders.machine.appliedIndex());
+    }
+
+    @Test
     void theOutcomeOfALeaseIsTheSameForAllLeaders() {
         leaders.advance(12_345);
         SessionId session = leaders.open(TTL_MILLIS);
