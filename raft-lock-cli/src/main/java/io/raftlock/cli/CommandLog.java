@@ -14,6 +14,8 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
+import java.util.stream.Stream;
+
 /**
  * The SLF4J provider for every command except {@code server}. It prints warnings and errors to
  * standard error, and replaces Logback, which takes longer to configure than most commands take to
@@ -78,14 +80,15 @@ public final class CommandLog implements SLF4JServiceProvider {
         }
 
         /**
-         * Suppresses warnings from the client library and JRaft, because the commands report those
-         * problems themselves. The warning that the cluster ignores the credentials is still
+         * Suppresses warnings from the client library, Netty and JRaft, because the commands report
+         * those problems themselves. The warning that the cluster ignores the credentials is still
          * printed.
          */
         @Override
         public boolean isWarnEnabled() {
             return name.equals("io.raftlock.client.internal.link.CredentialsCheck")
-                    || !(name.startsWith("io.raftlock.client.") || name.startsWith("com.alipay."));
+                    || Stream.of("io.raftlock.client.", "io.netty.", "com.alipay.")
+                            .noneMatch(name::startsWith);
         }
 
         @Override

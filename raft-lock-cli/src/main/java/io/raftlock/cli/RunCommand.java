@@ -195,7 +195,8 @@ final class RunCommand implements Callable<Integer> {
             try {
                 Wanted lockToAcquire = mode.selectLock(client, name, options());
                 clusterOptions.checkCompatibility(client);
-                return new LockedRun(lockToAcquire, ttl, conflictCode, control, report)
+                Runnable ping = () -> client.ping(REQUEST_TIMEOUT);
+                return new LockedRun(lockToAcquire, ping, ttl, conflictCode, control, report)
                         .run(command, isNonblocking ? Duration.ZERO : wait);
             } finally {
                 // No process of the command is left, so there is no holder to wait for.

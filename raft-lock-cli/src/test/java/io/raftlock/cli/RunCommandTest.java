@@ -1,6 +1,9 @@
 package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import io.raftlock.cli.run.ForkingControl;
 import io.raftlock.cli.run.JobControl;
@@ -166,11 +169,13 @@ class RunCommandTest {
                                                     arguments));
             Wanted wanted =
                     new Wanted(
-                            wait -> CompletableFuture.completedFuture(Optional.of(unheard)),
-                            () -> CompletableFuture.completedFuture(unheard));
+                            AcquireOptions.defaults(),
+                            (_, _) -> CompletableFuture.completedFuture(Optional.of(unheard)),
+                            _ -> CompletableFuture.completedFuture(unheard));
             LockedRun run =
                     new LockedRun(
                             wanted,
+                            () -> {},
                             Duration.ofSeconds(6),
                             75,
                             control,
@@ -180,6 +185,29 @@ class RunCommandTest {
             err.drain(control);
         }
         assertThat(text.toString()).containsOnlyOnce("was lost before it could be released");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"turn/1, --ttl=10s", "turn/2, --wait=1h"})
+    void aJobThatWaitsItsTurnIsNoFailedTry(String lock, String option) {
+        CompletableFuture<Integer> job;
+        try (LockGrant _ = other.lock(lock).acquire()) {
+            job = script(lock, option, "true");
+            awaitWaiter(lock);
+        }
+        assertThat(job.join()).isZero();
+
+        Await.until(
+                "both grants are counted",
+                Patience.LONG,
+                () -> busiest(lock).path("grants").asInt() >= 2);
+        assertThat(busiest(lock).get("failedTries").asInt()).isZero();
+    }
+
+    private static JsonNode busiest(String lock) {
+        CapturedProgram top = CapturedProgram.operating(node);
+        assertThat(top.run("top", "--prefix=" + lock, "--json")).isZero();
+        return assertDoesNotThrow(top::json).at("/locks/0");
     }
 
     private static void awaitWaiter(String lock) {

@@ -33,6 +33,9 @@ public final class Launcher implements JobControl {
      */
     private static final String PROPERTY = "raftlock.launcher";
 
+    /** The line with which this process ends its own reading of the events. */
+    private static final String END = "end";
+
     private static final int MAX_PENDING = 64;
 
     private final long shellPid;
@@ -82,7 +85,23 @@ public final class Launcher implements JobControl {
                 Daemons.newThread(
                         "launcher", () -> launcher.readEvents(new BufferedReader(events)));
         reader.start();
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        Daemons.newThread(
+                                "launcher-end",
+                                () -> endReading(reader, descriptorPath(parts[2]))));
         return launcher;
+    }
+
+    /** An exiting JVM waits 300 ms for a thread that is in a system call. */
+    private static void endReading(Thread reader, String eventPipe) {
+        if (reader.getState() == Thread.State.RUNNABLE) {
+            try (OutputStream out = new FileOutputStream(eventPipe)) {
+                out.write((END + "\n").getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException closed) {
+                // The reader has just ended by itself.
+            }
+        }
     }
 
     private static String descriptorPath(String number) {
@@ -91,7 +110,9 @@ public final class Launcher implements JobControl {
 
     private void readEvents(BufferedReader events) {
         try (events) {
-            for (String line = events.readLine(); line != null; line = events.readLine()) {
+            for (String line = events.readLine();
+                    line != null && !line.equals(END);
+                    line = events.readLine()) {
                 String value = line.substring(line.indexOf(' ') + 1);
                 if (line.startsWith("exit ")) {
                     exitCode.complete(Integer.valueOf(value));

@@ -16,13 +16,18 @@ import java.util.concurrent.CompletionException;
  * Acquires a lock and runs a command under it. The caller must then close its client at once, which
  * frees anything that is left.
  *
- * @param lock the lock or permit to acquire, either {@linkplain Wanted#within within a timeout} or
- *     {@linkplain Wanted#withoutLimit without one}
+ * @param lock the lock or permit to acquire
+ * @param ping throws unless the cluster is available
  * @param ttl the TTL of the client's session
  * @param conflictCode the exit code to use if another owner holds the lock
  */
 public record LockedRun(
-        Wanted lock, Duration ttl, int conflictCode, JobControl control, RunListener listener) {
+        Wanted lock,
+        Runnable ping,
+        Duration ttl,
+        int conflictCode,
+        JobControl control,
+        RunListener listener) {
 
     /**
      * Runs the command, and returns the exit code for this process.
@@ -34,7 +39,15 @@ public record LockedRun(
             throws IOException, InterruptedException {
         control.catchSignals();
         try (Watchdog watchdog = Watchdog.start()) {
-            CompletableFuture<Optional<LockGrant>> pendingGrant = acquire(wait);
+            CompletableFuture<Void> queued = new CompletableFuture<>();
+            CompletableFuture<Optional<LockGrant>> pendingGrant = lock.acquire(wait, queued);
+            queued.thenRun(
+                    () -> {
+                        if (!pendingGrant.isDone()) {
+                            listener.waiting();
+                        }
+                    });
+            Thread.startVirtualThread(() -> failIfUnavailable(pendingGrant, queued));
             long lastRunningNanos = System.nanoTime();
             while (true) {
                 Optional<ForwardedSignal> signal =
@@ -61,6 +74,17 @@ public record LockedRun(
         }
     }
 
+    /** An acquire waits through outages, but one that has reached no queue yet should not. */
+    private void failIfUnavailable(CompletableFuture<?> pendingGrant, CompletableFuture<?> queued) {
+        try {
+            ping.run();
+        } catch (RuntimeException failure) {
+            if (!queued.isDone()) {
+                pendingGrant.completeExceptionally(failure);
+            }
+        }
+    }
+
     private int run(List<String> command, Optional<LockGrant> grant, Watchdog watchdog)
             throws IOException, InterruptedException {
         if (grant.isEmpty()) {
@@ -75,40 +99,6 @@ public record LockedRun(
     private int abandon(String why) {
         listener.abandoned(why);
         return ExitCode.UNAVAILABLE;
-    }
-
-    /**
-     * Acquires the lock, with a non-blocking attempt before and after the wait. This distinguishes
-     * an unavailable cluster from a held lock: during an outage a non-blocking attempt completes
-     * exceptionally, whereas a wait that ends early in an outage times out as it does for a held
-     * lock.
-     */
-    private CompletableFuture<Optional<LockGrant>> acquire(@Nullable Duration wait) {
-        return tryAcquire(Duration.ZERO)
-                .thenCompose(
-                        grant -> {
-                            if (grant.isPresent() || Duration.ZERO.equals(wait)) {
-                                return CompletableFuture.completedFuture(grant);
-                            }
-                            listener.waiting();
-                            return wait == null
-                                    ? acquireWithoutTimeout()
-                                    : tryAcquire(wait).thenCompose(this::retryOnceIfEmpty);
-                        });
-    }
-
-    private CompletableFuture<Optional<LockGrant>> acquireWithoutTimeout() {
-        return lock.withoutLimit().get().thenApply(Optional::of);
-    }
-
-    private CompletableFuture<Optional<LockGrant>> tryAcquire(Duration timeout) {
-        return lock.within().apply(timeout);
-    }
-
-    private CompletableFuture<Optional<LockGrant>> retryOnceIfEmpty(Optional<LockGrant> grant) {
-        return grant.isPresent()
-                ? CompletableFuture.completedFuture(grant)
-                : tryAcquire(Duration.ZERO);
     }
 
     /**
