@@ -36,10 +36,10 @@ final class ClusterFolder {
             admin-secret: "%3$s"
 
             # For other nodes; for clients; for health and metrics; for the HTTP API and the console.
-            raft-address: "%4$s:%5$d"
-            client-address: "%4$s:%6$d"
-            admin-address: "%4$s:7501"
-            api-address: "%4$s:7601"
+            raft-address: "%4$s"
+            client-address: "%5$s"
+            admin-address: "%6$s"
+            api-address: "%7$s"
 
             # For Redis clients, once redis-address is set: as many databases as Redis has.
             redis:
@@ -49,23 +49,25 @@ final class ClusterFolder {
             log-level: info
 
             # To renew, run this in the folder that "raft-lock init" wrote, and copy the two files it names:
-            #   raft-lock certs %8$s
+            #   raft-lock certs %9$s
             tls:
               certificate: tls/%2$s.pem
               key: tls/%2$s.key
               authority: tls/ca.pem
 
             members:
-            %7$s
+            %8$s
             """;
 
     private final Path root;
     private final String cluster;
     private final List<Member> members;
+    private final ListenOptions listen;
     private final String adminSecret;
 
-    ClusterFolder(Path root, String cluster, List<Member> members) {
+    ClusterFolder(Path root, String cluster, List<Member> members, ListenOptions listen) {
         this.root = root;
+        this.listen = listen;
         this.cluster = cluster;
         this.members = List.copyOf(members);
         byte[] secret = new byte[SECRET_BYTES];
@@ -97,6 +99,13 @@ final class ClusterFolder {
         return members.stream().map(member -> member.client().toString()).collect(joining(","));
     }
 
+    /** Returns the addresses of the HTTP API. */
+    String urls() {
+        return members.stream()
+                .map(member -> "https://" + member.client().host() + ":" + listen.apiPort)
+                .collect(joining(","));
+    }
+
     /** Throws a {@link CommandException} unless the folder is missing or empty. */
     void requireUnused() throws IOException {
         boolean isUsed = Files.exists(root, LinkOption.NOFOLLOW_LINKS);
@@ -122,6 +131,7 @@ final class ClusterFolder {
                 clientFolder().resolve("ca.pem"),
                 CertificateAuthority.certificatePem(authority.own()));
         writePublic(clientFolder().resolve("endpoints"), endpoints() + "\n");
+        writePublic(clientFolder().resolve("urls"), urls() + "\n");
     }
 
     /** Writes the CA under the names that {@code certs} looks for. */
@@ -155,9 +165,10 @@ final class ClusterFolder {
                 cluster,
                 self.id(),
                 adminSecret,
-                hostOf(self).contains(":") ? "[::]" : "0.0.0.0",
-                self.raft().port(),
-                self.client().port(),
+                listen.addressOf(hostOf(self), listen.raftPort),
+                listen.addressOf(hostOf(self), listen.clientPort),
+                listen.addressOf(hostOf(self), listen.adminPort),
+                listen.addressOf(hostOf(self), listen.apiPort),
                 members.stream()
                         .map(
                                 each ->

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 @Command(
         name = "init",
         description = {
-            "Prepares a secure cluster. Writes a folder for each node that is ready to copy and start, and the endpoints and the CA certificate for applications.",
+            "Prepares a secure cluster. Writes a folder for each node that is ready to copy and start, and the endpoints, the HTTP URLs and the CA certificate for applications.",
             "It contacts no machine, and overwrites nothing."
         },
         mixinStandardHelpOptions = true,
@@ -46,8 +46,6 @@ import java.util.stream.Stream;
             "  raft-lock init prod host1 host2 host3 --ca-cert ca.pem --ca-key ca.key"
         })
 final class InitCommand implements Callable<Integer> {
-    private static final int RAFT_PORT = 7101;
-    private static final int CLIENT_PORT = 7401;
 
     @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String NEXT_STEPS =
@@ -71,6 +69,7 @@ final class InitCommand implements Callable<Integer> {
     @Mixin private Output output = new Output();
 
     @Mixin private CertificateOptions certificates = new CertificateOptions();
+    @Mixin private ListenOptions listen = new ListenOptions();
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The name of the cluster.")
     private String cluster = "";
@@ -98,14 +97,15 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        listen.check(hosts);
         List<Member> members = members();
-        aliases.forEach(alias -> address(alias, CLIENT_PORT));
+        aliases.forEach(alias -> address(alias, listen.clientPort));
         MemberRules.check(cluster, members);
         List<String> warnings = MemberRules.warnings(members.size());
         Optional<CertificateAuthority> existing = certificates.existingAuthority();
         CertificateAuthority authority = existing.orElseGet(this::newAuthority);
         Path root = Objects.requireNonNullElseGet(out, () -> Path.of(cluster));
-        ClusterFolder folder = new ClusterFolder(root, cluster, members);
+        ClusterFolder folder = new ClusterFolder(root, cluster, members, listen);
         try {
             folder.requireUnused();
             folder.writeClient(authority);
@@ -150,14 +150,15 @@ final class InitCommand implements Callable<Integer> {
         List<Member> members = new ArrayList<>();
         Set<String> machines = new HashSet<>();
         for (String host : hosts) {
-            HostPort raft = address(host, RAFT_PORT);
+            HostPort raft = address(host, listen.raftPort);
             if (!machines.add(canonicalHost(raft))) {
                 throw new CommandException(
                         ExitCode.CANNOT_START,
                         "found host \"%s\" a second time, expected a machine for each node: to try a cluster on one machine, run bin/cluster start"
                                 .formatted(host));
             }
-            members.add(new Member("n" + (members.size() + 1), raft, address(host, CLIENT_PORT)));
+            members.add(
+                    new Member("n" + (members.size() + 1), raft, address(host, listen.clientPort)));
         }
         return members;
     }
@@ -187,6 +188,7 @@ final class InitCommand implements Callable<Integer> {
                 JsonText.object()
                         .put("cluster", cluster)
                         .put("endpoints", folder.endpoints())
+                        .put("urls", folder.urls())
                         .put("client", folder.clientFolder().toString())
                         .put("ca", hasAuthority ? folder.authorityFolder().toString() : null)
                         .put("expires", expiry.toString());
@@ -201,7 +203,9 @@ final class InitCommand implements Callable<Integer> {
                     "%s: configuration, certificate and key of the node %s"
                             .formatted(folder.nodeFolder(member), member.id()));
         }
-        text.add(folder.clientFolder() + ": endpoints and CA certificate for applications");
+        text.add(
+                folder.clientFolder()
+                        + ": endpoints, HTTP URLs and CA certificate for applications");
         if (hasAuthority) {
             text.add(folder.authorityFolder() + ": the CA and its key; keep it off the nodes");
         }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /** Prints a list page by page, so that memory use does not grow with its length. */
 final class Listing {
-    private static final int PAGE_SIZE = 1_000;
+    static final int PAGE_SIZE = 1_000;
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Option(

@@ -80,6 +80,39 @@ class InitCommandTest {
     }
 
     @Test
+    void portsAndTheListenAddressReachNodesAndApplications() throws IOException {
+        assertThat(
+                        init(
+                                "prod a fd00::2 c --raft-port 1 --client-port 2 --admin-port 3 --api-port 4 --listen host"))
+                .isZero();
+
+        assertThat(out().resolve("nodes/fd00::2/node.yaml"))
+                .content()
+                .contains(
+                        "raft-address: \"[fd00::2]:1\"",
+                        "client-address: \"[fd00::2]:2\"",
+                        "admin-address: \"[fd00::2]:3\"",
+                        "api-address: \"[fd00::2]:4\"");
+        assertThat(node("a").members().getLast().raft()).hasToString("c:1");
+        assertThat(out().resolve("client/endpoints")).hasContent("a:2,[fd00::2]:2,c:2");
+        assertThat(out().resolve("client/urls"))
+                .hasContent("https://a:4,https://[fd00::2]:4,https://c:4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--api-port 7401, four different",
+        "--raft-port 65536, from 1 to 65535",
+        "--listen 10.0.0.1:7101, an IP address",
+        "10.0.0.1 --listen 10.0.0.1, only one of the machines"
+    })
+    void aWrongPortOrListenAddressWritesNothing(String option, String advice) {
+        assertThat(init("prod a b c " + option)).isEqualTo(2);
+        assertThat(program.err()).contains(advice);
+        assertThat(out()).doesNotExist();
+    }
+
+    @Test
     void secretsArePrivateAndOnlyWhereTheyAreNeeded() throws IOException {
         assertThat(init("prod a b c")).isZero();
 

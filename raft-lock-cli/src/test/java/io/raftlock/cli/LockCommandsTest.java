@@ -87,6 +87,34 @@ class LockCommandsTest {
     }
 
     @Test
+    void locksAreFilteredByAnyHoldersClientAndByAge() throws IOException {
+        stock.lock("by/stock").acquire();
+        stock.readWriteLock("by/both").readLock().acquire();
+        billing.readWriteLock("by/both").readLock().acquire();
+        billing.lock("by/billing").acquire();
+        billing.lock("by/last").acquire();
+
+        assertThat(namesIn("locks by/ --client billing"))
+                .containsExactly("by/both", "by/billing", "by/last");
+        assertThat(namesIn("locks by/ --client billing --limit 2"))
+                .containsExactly("by/both", "by/billing");
+        assertThat(run(0, "locks by/ --client billing --limit 2").err())
+                .contains("there may be more");
+        assertThat(namesIn("locks by/ --client nobody")).isEmpty();
+        assertThat(namesIn("locks by/ --older-than 1h")).isEmpty();
+        assertThat(namesIn("locks by/ --older-than 1ms")).contains("by/stock");
+    }
+
+    private static List<String> namesIn(String command) throws IOException {
+        return run(0, command + " --json")
+                .json()
+                .get("locks")
+                .valueStream()
+                .map(lock -> lock.get("name").asText())
+                .toList();
+    }
+
+    @Test
     void aLockShowsItsHolderAndItsWaitersInOrder() throws IOException {
         LockGrant held =
                 billing.lock("one")
