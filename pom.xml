@@ -34,6 +34,7 @@
 
     <module>raft-lock-test</module>
     <module>integrations/maven-resolver</module>
+    <module>integrations/redisson</module>
     <module>integrations/shedlock</module>
     <module>integrations/spring-boot</module>
     <module>integrations/spring-integration</module>
@@ -101,6 +102,7 @@
     <protobuf.version>3.25.9</protobuf.version>
     <!-- The sources whose public types get Javadoc. -->
     <public.api>**/*.java</public.api>
+    <quarkus.version>3.40.2</quarkus.version>
     <reactor.version>3.9.1</reactor.version>
     <redisson.version>3.52.0</redisson.version>
     <repository.url/>
@@ -706,6 +708,22 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <!-- The Javadoc is the contract, so an installed jar comes with its sources. -->
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <phase>verify</phase>
+            <configuration>
+              <skipSource>${maven.deploy.skip}</skipSource>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>
@@ -954,20 +972,6 @@
                       </includes>
                     </resource>
                   </resources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-                <configuration>
-                  <skipSource>${maven.deploy.skip}</skipSource>
                 </configuration>
               </execution>
             </executions>

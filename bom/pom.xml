@@ -39,6 +39,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftlock</groupId>
+        <artifactId>raft-lock-redisson</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftlock</groupId>
         <artifactId>raft-lock-shedlock</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -123,6 +123,19 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-redisson</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-shedlock</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -14,6 +14,8 @@
     <lock4j.version>2.2.7</lock4j.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <middle-redisson.version>3.34.1</middle-redisson.version>
+    <newest-redisson.version>4.9.0</newest-redisson.version>
+    <oldest-wrapped.version>3.17.7</oldest-wrapped.version>
     <other-redisson.phase>test</other-redisson.phase>
     <other-redisson.version>3.15.6</other-redisson.version>
   </properties>
@@ -27,6 +29,18 @@
     <dependency>
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-process-harness</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-redisson</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
@@ -219,7 +233,7 @@
             </goals>
             <phase>${other-redisson.phase}</phase>
             <configuration>
-              <groups>every-redisson</groups>
+              <groups>every-redisson | wrapper</groups>
               <reportNameSuffix>${middle-redisson.version}</reportNameSuffix>
               <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
               <additionalClasspathDependencies>
@@ -227,6 +241,56 @@
                   <groupId>org.redisson</groupId>
                   <artifactId>redisson</artifactId>
                   <version>${middle-redisson.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <execution>
+            <id>oldest-wrapped</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>${other-redisson.phase}</phase>
+            <configuration>
+              <groups>wrapper</groups>
+              <reportNameSuffix>${oldest-wrapped.version}</reportNameSuffix>
+              <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.redisson</groupId>
+                  <artifactId>redisson</artifactId>
+                  <version>${oldest-wrapped.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <execution>
+            <id>newest-redisson</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>${other-redisson.phase}</phase>
+            <configuration>
+              <groups>wrapper</groups>
+              <reportNameSuffix>${newest-redisson.version}</reportNameSuffix>
+              <classpathDependencyExcludes>org.redisson:redisson</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.redisson</groupId>
+                  <artifactId>redisson</artifactId>
+                  <version>${newest-redisson.version}</version>
                   <exclusions>
                     <exclusion>
                       <groupId>*</groupId>

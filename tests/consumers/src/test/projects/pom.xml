@@ -15,6 +15,7 @@
     <module>libraries</module>
     <module>libraries/netty-bom</module>
     <module>libraries/spring-boot-bom</module>
+    <module>redisson</module>
     <module>server</module>
     <module>shedlock</module>
     <module>spring-boot</module>

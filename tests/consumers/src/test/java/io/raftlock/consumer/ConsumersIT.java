@@ -94,6 +94,7 @@ class ConsumersIT {
     @CsvSource({
         "bom, worked under the lock",
         "client, stored with a token",
+        "redisson, locked without Redis: true",
         "shedlock, the job holds its lock: true",
         "spring-boot, paid: 15",
         "spring-integration, elected",
@@ -103,6 +104,7 @@ class ConsumersIT {
     void theFirstExampleOfAPageRuns(String project, String output) throws IOException {
         projects.compile(project);
         ServerProcess program = program(project, projects.jars(project), "run");
+        program.environment().putAll(endpoints());
         program.start();
         Projects.awaitOutput(program, output);
         assertThat(program.awaitExit(Projects.LONG)).as(program::log).isZero();
@@ -123,6 +125,37 @@ class ConsumersIT {
                 .filteredOn(name -> name.startsWith("netty-"))
                 .isNotEmpty()
                 .allMatch(name -> name.contains(version));
+    }
+
+    private static Map<String, String> endpoints() {
+        return Map.of("RAFT_LOCK_ENDPOINTS", projects.address("lock-1.example:7401"));
+    }
+
+    @Test
+    void aQuarkusApplicationRunsAGuardedTransactionAndWaitsForItsHolders() {
+        Path folder = projects.folder("quarkus");
+        release.build(folder, "package", "quarkus:build");
+
+        List<String> command =
+                List.of(
+                        Programs.ofJdk("java"),
+                        "-jar",
+                        folder.resolve("target/quarkus-app/quarkus-run.jar").toString());
+        Programs.Result result = Programs.run(Projects.LONG, command, "", endpoints());
+
+        assertThat(result.output()).contains("read 115 during the shutdown, holding: true");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(client.describe("quarkus/holder")).isEmpty();
+    }
+
+    @Test
+    void aPublishedJarComesWithItsSources() throws IOException {
+        Path jar =
+                SourceTree.file("raft-lock-client/target")
+                        .resolve("raft-lock-client-" + Release.VERSION + "-sources.jar");
+        try (ZipFile sources = new ZipFile(jar.toFile())) {
+            assertThat(sources.getEntry("io/raftlock/client/DistributedLock.java")).isNotNull();
+        }
     }
 
     @Test
@@ -385,7 +418,11 @@ class ConsumersIT {
         for (String artifact : Release.publishedModules().keySet()) {
             if (!artifact.equals("raft-lock-bom") && !artifact.equals("raft-lock-server")) {
                 List<Path> jars =
-                        Stream.of(artifact, "raft-lock-client", "raft-lock-embedded")
+                        Stream.of(
+                                        artifact,
+                                        "raft-lock-client",
+                                        "raft-lock-embedded",
+                                        "raft-lock-redisson")
                                 .map(each -> release.file(each, "jar"))
                                 .toList();
                 assertThat(ClassReferences.missingFrom(jars)).as(artifact).isEmpty();

@@ -16,12 +16,12 @@ class RecipesPageTest {
     @ParameterizedTest
     @CsvSource({
         "docs/integrations/switching.md, LockStage",
-        "docs/integrations/switching.md, SwitchingLocks",
         "docs/integrations/switching.md, SwitchingKeys",
         "docs/integrations/switching.md, BothLockProviders",
         "docs/integrations/redisson.md, RedissonTokens",
         "docs/integrations/redisson.md, LockClient",
-        "docs/integrations/redisson.md, StagedExecutor",
+        "docs/develop/run-once.md, Once",
+        "docs/develop/run-once.md, LockedOnce",
         "docs/integrations/coming-from.md, RaftLockExecutor"
     })
     void thePageHasTheTestedCode(String page, String type) throws IOException {

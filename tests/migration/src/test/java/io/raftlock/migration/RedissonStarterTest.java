@@ -1,17 +1,15 @@
 package io.raftlock.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.lock.LockInfo;
 import com.baomidou.lock.LockTemplate;
 import com.baomidou.lock.annotation.Lock4j;
-import com.baomidou.lock.executor.LockExecutor;
 
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.ProcessCluster;
-import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
-import io.raftlock.harness.host.ServerProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -22,17 +20,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.redisson.api.RBucket;
+import org.redisson.Redisson;
 import org.redisson.api.RLock;
-import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
+import org.redisson.spring.cache.RedissonSpringCacheManager;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 import redis.clients.jedis.RedisClient;
@@ -43,31 +42,32 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The beans of docs/integrations/redisson.md, with the starters of Redisson and lock4j. */
+/** One property beside the starters of Redisson and lock4j, and the client for the Redis port. */
 @Tag("slow")
 class RedissonStarterTest {
-    private static final Duration BOUND = Duration.ofMinutes(2);
     private static final long LEASE_MILLIS = Duration.ofHours(1).toMillis();
-    private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
     private static final LoopbackPorts PORTS = new LoopbackPorts();
+    private static final String ADDRESS = "RAFT_LOCK_REDIS_ADDRESS";
     private static final Map<LockStage, ConfigurableApplicationContext> APPLICATIONS =
             new EnumMap<>(LockStage.class);
 
-    @AutoClose private static ServerProcess redisServer;
+    @AutoClose private static RedisServer redisServer;
     @AutoClose private static ProcessCluster cluster;
     @AutoClose private static RedisClient redis;
-    private static int redisPort;
+    @AutoClose private static RaftLockClient java;
 
     private final String name = UUID.randomUUID().toString();
 
     @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
     @Import({LockClient.class, Orders.class})
-    static class Application {}
+    static class Application {
+        @Bean
+        CacheManager cacheManager(RedissonClient redisson) {
+            return new RedissonSpringCacheManager(redisson);
+        }
+    }
 
     static class Orders {
         @Lock4j(name = "orders", expire = 3_600_000, acquireTimeout = 120_000)
@@ -85,25 +85,22 @@ class RedissonStarterTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        String program = System.getenv("RAFT_LOCK_TEST_REDIS");
-        assumeTrue(program != null, "RAFT_LOCK_TEST_REDIS names no redis-server");
-        redisPort = PORTS.next();
-        List<String> command =
-                List.of(program, "--bind", "127.0.0.1", "--port", "" + redisPort, "--save", "");
-        redisServer = new ServerProcess("Redis", command, folder.resolve("redis.log"));
-        redisServer.start();
+        redisServer = RedisServer.start(folder);
+        redis = RedisClient.create("127.0.0.1", redisServer.port());
         cluster = ProcessCluster.layOut(folder.resolve("nodes"), 3, List.of());
         cluster.nodes()
                 .forEach(node -> node.environment().put(ADDRESS, "127.0.0.1:" + PORTS.next()));
         cluster.start();
-        Await.until("Redis listens", BOUND, () -> redisServer.log().contains("Ready to accept"));
-        redis = RedisClient.create("127.0.0.1", redisPort);
+        java = RaftLockClient.builder().endpoints(cluster.endpoints()).build();
         // The stage OLD must start while raft-lock is down.
         APPLICATIONS.put(
                 LockStage.OLD,
-                run(LockStage.OLD, "redis://127.0.0.1:" + PORTS.next(), StagedExecutor.class));
-        APPLICATIONS.put(LockStage.BOTH, run(LockStage.BOTH, nodes(), StagedExecutor.class));
-        APPLICATIONS.put(LockStage.NEW, run(LockStage.NEW, nodes(), StagedExecutor.class));
+                application(
+                                "raft-lock.redisson.stage=old",
+                                "raft-lock.endpoints=127.0.0.1:" + PORTS.next())
+                        .run());
+        APPLICATIONS.put(LockStage.BOTH, application("raft-lock.redisson.stage=both").run());
+        APPLICATIONS.put(LockStage.NEW, application("raft-lock.redisson.stage=NEW").run());
     }
 
     @AfterAll
@@ -111,34 +108,28 @@ class RedissonStarterTest {
         APPLICATIONS.values().forEach(ConfigurableApplicationContext::close);
     }
 
-    private static String nodes() {
-        return cluster.nodes().stream()
-                .map(node -> "redis://" + node.environment().get(ADDRESS))
-                .collect(Collectors.joining(","));
-    }
-
-    private static ConfigurableApplicationContext run(
-            LockStage stage, String nodes, Class<?> bean) {
-        return new SpringApplicationBuilder(Application.class, bean)
+    private static SpringApplicationBuilder application(String... properties) {
+        StandardEnvironment environment = new StandardEnvironment();
+        // The starter would take the properties of the build for misspelt ones.
+        environment
+                .getPropertySources()
+                .remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        return new SpringApplicationBuilder(Application.class)
+                .environment(environment)
                 .properties(
                         "spring.main.banner-mode=off",
                         "spring.data.redis.host=127.0.0.1",
-                        "spring.data.redis.port=" + redisPort,
-                        "locks.stage=" + stage,
-                        "locks.nodes=" + nodes)
-                .run();
+                        "spring.data.redis.port=" + redisServer.port(),
+                        "raft-lock.endpoints=" + cluster.endpoints()[0],
+                        "locks.nodes="
+                                + cluster.nodes().stream()
+                                        .map(node -> "redis://" + node.environment().get(ADDRESS))
+                                        .collect(Collectors.joining(",")))
+                .properties(properties);
     }
 
     private static <T> T bean(LockStage stage, Class<T> type) {
         return APPLICATIONS.get(stage).getBean(type);
-    }
-
-    private RLock lockOnRaftLock() {
-        return bean(LockStage.NEW, LockClient.class).redisson.getLock(name);
-    }
-
-    private RLock lockOnRedis() {
-        return bean(LockStage.OLD, RedissonClient.class).getLock(name);
     }
 
     @ParameterizedTest
@@ -146,21 +137,16 @@ class RedissonStarterTest {
     void dataStaysOnRedis(LockStage stage) {
         StringRedisTemplate data = bean(stage, StringRedisTemplate.class);
         redis.set(name, "old");
-
         assertThat(data.opsForValue().get(name)).isEqualTo("old");
         data.opsForValue().set(name, "new");
-
         assertThat(redis.get(name)).isEqualTo("new");
-    }
 
-    @Test
-    void aBareClientBeanHidesTheData() {
-        redis.set(name, "revoked");
-
-        try (ConfigurableApplicationContext trapped =
-                run(LockStage.NEW, nodes(), BareClient.class)) {
-            assertThat(trapped.getBean(StringRedisTemplate.class).hasKey(name)).isFalse();
-        }
+        assertThat(
+                        bean(stage, CacheManager.class)
+                                .getCache(name + "-cache")
+                                .get("key", () -> "loaded"))
+                .isEqualTo("loaded");
+        assertThat(redis.hlen(name + "-cache")).isOne();
     }
 
     @ParameterizedTest
@@ -170,13 +156,12 @@ class RedissonStarterTest {
         for (long leaseMillis : List.of(LEASE_MILLIS, -1L)) {
             LockInfo outer = template.lock(name, leaseMillis, 0);
             assertThat(template.releaseLock(template.lock(name, leaseMillis, 0))).isTrue();
-            assertThat(lockOnRedis().isLocked()).isEqualTo(onRedis);
-            assertThat(lockOnRaftLock().isLocked()).isEqualTo(onRaftLock);
+            assertThat(redis.exists(name)).isEqualTo(onRedis);
+            assertThat(java.describe(name).isPresent()).isEqualTo(onRaftLock);
 
             assertThat(template.releaseLock(outer)).isTrue();
-
-            assertThat(lockOnRedis().isLocked()).isFalse();
-            assertThat(lockOnRaftLock().isLocked()).isFalse();
+            assertThat(redis.exists(name)).isFalse();
+            assertThat(java.describe(name)).isEmpty();
         }
     }
 
@@ -188,66 +173,54 @@ class RedissonStarterTest {
             deployment.rollOut(LockStage.NEW, () -> {});
             deployment.rollOut(LockStage.BOTH, () -> {});
             deployment.rollOut(LockStage.OLD, () -> {});
-
             assertThat(deployment.lostUpdates()).isZero();
         }
     }
 
     @Test
-    void theOutermostReleaseClearsASurplusHold() {
-        LockTemplate template = bean(LockStage.NEW, LockTemplate.class);
-        // As after an acquire that took effect, but threw.
-        lockOnRaftLock().lock(LEASE_MILLIS, TimeUnit.MILLISECONDS);
+    void theWrapperAndTheRedisPortShareTheirLocks() {
+        RLock wrapped = bean(LockStage.NEW, RedissonClient.class).getLock(name);
+        RLock onPort = bean(LockStage.NEW, LockClient.class).redisson.getLock(name);
 
-        assertThat(template.releaseLock(template.lock(name, LEASE_MILLIS, 0))).isTrue();
-
-        assertThat(lockOnRaftLock().isLocked()).isFalse();
+        assertThat(wrapped.tryLock()).isTrue();
+        assertThat(onPort.tryLock()).isFalse();
+        wrapped.unlock();
+        assertThat(onPort.tryLock()).isTrue();
+        assertThat(wrapped.tryLock()).isFalse();
     }
 
     @Test
-    void theFirstLockIsReleasedIfTheSecondIsTaken() {
-        lockOnRedis().lock(LEASE_MILLIS, TimeUnit.MILLISECONDS);
-
-        assertThat(bean(LockStage.BOTH, LockTemplate.class).lock(name, LEASE_MILLIS, 0)).isNull();
-
-        assertThat(lockOnRaftLock().isLocked()).isFalse();
+    void aLockOutlivesTheApplication() {
+        try (ConfigurableApplicationContext leaving =
+                application("raft-lock.redisson.stage=new").run()) {
+            assertThat(leaving.getBean(RedissonClient.class).getLock(name).tryLock()).isTrue();
+        }
+        assertThat(java.describe(name)).isPresent();
     }
 
     @Test
-    void theFirstLeaseRestartsAfterTheWaitForRedis() throws Exception {
-        Future<List<RLock>> call = callThatWaitsForRedis(LEASE_MILLIS);
-
-        RBucket<?> key = bean(LockStage.NEW, LockClient.class).redisson.getBucket(name);
-        assertThat(key.expire(Duration.ofMillis(LEASE_MILLIS / 4))).isTrue();
-        lockOnRedis().unlock();
-
-        assertThat(call.get(BOUND.toSeconds(), TimeUnit.SECONDS)).hasSize(2);
-        assertThat(lockOnRaftLock().remainTimeToLive()).isGreaterThan(LEASE_MILLIS / 2);
+    void withoutThePropertyNothingIsWrappedAndABareClientBeanHidesTheData() {
+        redis.set(name, "revoked");
+        try (ConfigurableApplicationContext trapped =
+                application().sources(BareClient.class).run()) {
+            assertThat(trapped.getBean(RedissonClient.class)).isInstanceOf(Redisson.class);
+            assertThat(trapped.getBean(StringRedisTemplate.class).hasKey(name)).isFalse();
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {3_600_000, -1})
-    void aCallThatLostTheFirstLockDuringTheWaitHoldsNothing(long leaseMillis) throws Exception {
-        Future<List<RLock>> call = callThatWaitsForRedis(leaseMillis);
-
-        assertThat(lockOnRaftLock().forceUnlock()).isTrue();
-        lockOnRedis().unlock();
-
-        assertThat(call.get(BOUND.toSeconds(), TimeUnit.SECONDS)).isNull();
-        assertThat(lockOnRedis().isLocked()).isFalse();
-        assertThat(lockOnRaftLock().isLocked()).isFalse();
-    }
-
-    private Future<List<RLock>> callThatWaitsForRedis(long leaseMillis) {
-        lockOnRedis().lock(LEASE_MILLIS, TimeUnit.MILLISECONDS);
-        LockExecutor<List<RLock>> executor = bean(LockStage.BOTH, StagedExecutor.class);
-        Future<List<RLock>> call =
-                CompletableFuture.supplyAsync(
-                        () -> executor.acquire(name, "", leaseMillis, BOUND.toMillis()));
-        RTopic wakeUps =
-                bean(LockStage.OLD, RedissonClient.class)
-                        .getTopic("redisson_lock__channel:{" + name + "}");
-        Await.until("the call waits for Redis", BOUND, () -> wakeUps.countSubscribers() > 0);
-        return call;
+    @CsvSource({
+        "raft-lock.redisson.stage=false, 'old, both or new'",
+        "raft-lock.redisson.stage=, 'old, both or new'",
+        "raft-lock.enabled=false, Enable the starter"
+    })
+    void aMistakeThatWouldLeaveLocksOnRedisStopsTheApplication(String property, String remedy) {
+        assertThatThrownBy(
+                        () ->
+                                application("raft-lock.redisson.stage=new")
+                                        .properties(property)
+                                        .run()
+                                        .close())
+                .hasStackTraceContaining(remedy);
     }
 }

@@ -2,7 +2,6 @@ package io.raftlock.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
@@ -14,7 +13,6 @@ import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
-import io.raftlock.harness.host.ServerProcess;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -109,17 +107,10 @@ class RedissonTest {
     @Test
     @Tag(EVERY_VERSION)
     void randomCallsGiveTheSameResultsAsOnRedis(@TempDir Path folder) throws Exception {
-        String program = System.getenv("RAFT_LOCK_TEST_REDIS");
-        assumeTrue(program != null, "RAFT_LOCK_TEST_REDIS names no redis-server");
-        int port = PORTS.next();
-        List<String> command =
-                List.of(program, "--bind", "127.0.0.1", "--port", "" + port, "--save", "");
-        try (ServerProcess redis = new ServerProcess("Redis", command, folder.resolve("log"))) {
-            redis.start();
-            Await.until("Redis serves", BOUND, () -> redis.log().contains("Ready to accept"));
+        try (RedisServer redis = RedisServer.start(folder)) {
             // A renewal would change the TTLs that are compared.
             String noRenewal = "\nlockWatchdogTimeout: 3600000";
-            String onRedis = single("127.0.0.1:" + port) + noRenewal;
+            String onRedis = single("127.0.0.1:" + redis.port()) + noRenewal;
             RedissonClient[] expected = {connect(onRedis), connect(onRedis)};
             RedissonClient[] actual = {
                 connect(sentinels() + noRenewal),

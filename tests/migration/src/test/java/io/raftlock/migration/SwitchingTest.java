@@ -1,17 +1,13 @@
 package io.raftlock.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.cluster.ProcessCluster;
-import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.LoopbackPorts;
-import io.raftlock.harness.host.ServerProcess;
+import io.raftlock.redisson.RedissonLocks;
 import io.raftlock.shedlock.RaftLockProvider;
-import io.raftlock.test.InMemoryCluster;
 
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -23,15 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.redisson.Redisson;
 import org.redisson.api.RLock;
-import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
-import org.redisson.config.Config;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import redis.clients.jedis.RedisClient;
@@ -40,22 +32,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The procedure of docs/integrations/switching.md, with real Redis and a real node. */
 @Tag("slow")
 class SwitchingTest {
-    private static final Duration BOUND = Duration.ofMinutes(2);
+
     private static final Duration LEASE = Duration.ofSeconds(4);
     private static final JdbcDataSource DATABASE = new JdbcDataSource();
 
-    @AutoClose private static ServerProcess redis;
+    @AutoClose private static RedisServer redis;
     @AutoClose private static ProcessCluster cluster;
-    private static int redisPort;
+
     private static int raftLockPort;
 
     private final String name = UUID.randomUUID().toString();
@@ -69,31 +61,15 @@ class SwitchingTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        String program = System.getenv("RAFT_LOCK_TEST_REDIS");
-        assumeTrue(program != null, "RAFT_LOCK_TEST_REDIS names no redis-server");
-        LoopbackPorts ports = new LoopbackPorts();
-        redisPort = ports.next();
-        raftLockPort = ports.next();
-        redis =
-                new ServerProcess(
-                        "Redis",
-                        List.of(
-                                program,
-                                "--bind",
-                                "127.0.0.1",
-                                "--port",
-                                "" + redisPort,
-                                "--save",
-                                ""),
-                        folder.resolve("redis.log"));
-        redis.start();
+        redis = RedisServer.start(folder);
+        raftLockPort = new LoopbackPorts().next();
         cluster =
                 ProcessCluster.layOut(
                         folder.resolve("nodes"),
                         1,
                         List.of("redis-address: 127.0.0.1:" + raftLockPort));
         cluster.start();
-        Await.until("Redis listens", BOUND, () -> redis.log().contains("Ready to accept"));
+
         DATABASE.setURL("jdbc:h2:mem:shedlock;DB_CLOSE_DELAY=-1");
         new JdbcTemplate(DATABASE)
                 .execute(
@@ -129,31 +105,6 @@ class SwitchingTest {
         }
     }
 
-    @Test
-    void workDoesNotStartIfTheNewLockWasLostDuringTheWaitForRedis() {
-        RedissonClient redisson = redisson();
-        RLock heldByOldInstance = redisson.getLock(name);
-        heldByOldInstance.lock();
-        AtomicBoolean hasWorked = new AtomicBoolean();
-        try (InMemoryCluster inMemory = new InMemoryCluster()) {
-            RaftLockClient client = inMemory.newClient();
-            SwitchingLocks locks = new SwitchingLocks(LockStage.BOTH, redisson, client);
-            CompletableFuture<Void> call =
-                    CompletableFuture.runAsync(
-                            () -> locks.run(name, LEASE, () -> hasWorked.set(true)));
-            RTopic wakeUps = redisson.getTopic("redisson_lock__channel:{" + name + "}");
-            Await.until("the call waits for Redis", BOUND, () -> wakeUps.countSubscribers() > 0);
-
-            inMemory.endSession(client);
-            heldByOldInstance.unlock();
-
-            assertThatThrownBy(() -> call.get(BOUND.toSeconds(), TimeUnit.SECONDS))
-                    .hasMessageContaining("was lost while waiting for Redis");
-            assertThat(hasWorked).isFalse();
-            assertThat(heldByOldInstance.isLocked()).isFalse();
-        }
-    }
-
     private static void outageLongerThanTheLease() {
         NodeProcess node = cluster.node("n1");
         node.pause();
@@ -168,14 +119,9 @@ class SwitchingTest {
 
     private Deployment.Recipe recipe(Library library) {
         return switch (library) {
-            case REDISSON -> {
-                RedissonClient redisson = redisson();
-                RaftLockClient client = client();
-                yield (stage, work) ->
-                        new SwitchingLocks(stage, redisson, client).run(name, LEASE, work);
-            }
+            case REDISSON -> redisson();
             case SET_NX -> {
-                RedisClient old = jedis(redisPort);
+                RedisClient old = jedis(redis.port());
                 RedisClient raftLock = jedis(raftLockPort);
                 yield (stage, work) ->
                         new SwitchingKeys(stage, old, raftLock).tryRun(name, LEASE, work);
@@ -212,11 +158,26 @@ class SwitchingTest {
         return jedis;
     }
 
-    private RedissonClient redisson() {
-        Config config = new Config().setNettyThreads(2);
-        config.useSingleServer().setAddress("redis://127.0.0.1:" + redisPort);
-        RedissonClient redisson = Redisson.create(config);
-        cleanUps.add(redisson::shutdown);
-        return redisson;
+    private Deployment.Recipe redisson() {
+        RedissonClient real = redis.redisson(_ -> {});
+        Map<LockStage, RedissonClient> clients = new EnumMap<>(LockStage.class);
+        for (LockStage stage : LockStage.values()) {
+            RaftLockClient.Builder locks = RaftLockClient.builder().endpoints(cluster.endpoints());
+            RedissonClient client =
+                    RedissonLocks.wrap(
+                            real, locks, io.raftlock.redisson.LockStage.valueOf(stage.name()));
+            clients.put(stage, client);
+            cleanUps.add(() -> RedissonLocks.closeLocks(client));
+        }
+        cleanUps.add(real::shutdown);
+        return (stage, work) -> {
+            RLock lock = clients.get(stage).getLock(name);
+            lock.lock(LEASE.toMillis(), TimeUnit.MILLISECONDS);
+            try {
+                work.run();
+            } finally {
+                lock.unlock();
+            }
+        };
     }
 }

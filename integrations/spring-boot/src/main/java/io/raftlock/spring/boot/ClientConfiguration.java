@@ -37,36 +37,21 @@ class ClientConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingBean
-    RaftLockClient raftLockClient(
+    ClientFactory raftLockClientFactory(
             RaftLockProperties properties,
             Environment environment,
             ResourceLoader resources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<RaftLockClientBuilderCustomizer> customizers) {
-        RaftLockClient.Builder builder = RaftLockClient.builder();
-        properties.applyTo(
-                builder,
-                environment.getProperty("spring.application.name", ""),
-                bundles,
-                resources);
-        customizers.orderedStream().forEach(each -> each.customize(builder));
-        try {
-            RaftLockClient client = builder.build();
-            EarlyConnection.start(client);
-            return client;
-        } catch (IllegalArgumentException refused) {
-            if (!properties.tls().isUsed()) {
-                // A customizer has set what the builder refuses.
-                throw refused;
-            }
-            throw new InvalidSecurityException("raft-lock.tls: " + refused.getMessage(), refused);
-        } catch (IllegalStateException noEndpoints) {
-            throw RaftLockProperties.invalid(
-                    "endpoints",
-                    properties.endpoints(),
-                    "the client needs the address of at least one node, such as lock-1:7401");
-        }
+        return new ClientFactory(properties, environment, resources, bundles, customizers);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    RaftLockClient raftLockClient(ClientFactory factory) {
+        RaftLockClient client = factory.build(RaftLockClient.Builder::build);
+        EarlyConnection.start(client);
+        return client;
     }
 
     @Bean

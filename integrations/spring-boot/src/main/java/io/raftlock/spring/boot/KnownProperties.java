@@ -23,6 +23,7 @@ final class KnownProperties {
                     "raft-lock.embedded.enabled",
                     // Has no effect any more, and must not fail the startup.
                     "raft-lock.locked.fresh-persistence-context",
+                    RedissonConfiguration.STAGE,
                     TemporaryNode.PROPERTY,
                     StartupErrors.STRICT);
 

@@ -20,6 +20,7 @@ final class StarterHints implements RuntimeHintsRegistrar {
                     TransactionConnections.HOLDER,
                     "jakarta.persistence.EntityManager",
                     "org.hibernate.engine.spi.SessionImplementor",
+                    "org.redisson.api.RedissonClient",
                     "org.springframework.orm.jpa.EntityManagerHolder",
                     "org.springframework.transaction.support.TransactionSynchronization");
 
