@@ -77,6 +77,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-redisson</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-server</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -84,6 +89,27 @@
       <groupId>io.raftlock</groupId>
       <artifactId>raft-lock-process-harness</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftlock</groupId>
+      <artifactId>raft-lock-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-beans</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>

@@ -100,6 +100,7 @@ is_current() {
     [[ ! ${mark%/*}/.built -nt $mark ]] || mark=${mark%/*}/.built
     [[ $1 == raft-lock-cli ]] || inputs+=(tests/harness)
     [[ $1 == examples ]] || inputs+=(raft-lock-engine-queues raft-lock-server)
+    [[ $1 != benchmarks ]] || inputs+=(integrations/redisson integrations/spring-boot)
     for module in "${inputs[@]}"; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
     done

@@ -6,3 +6,4 @@ listen-peer-urls: http://@host@:2379@id@
 initial-advertise-peer-urls: http://@host@:2379@id@
 initial-cluster: n1=http://@host1@:23791,n2=http://@host2@:23792,n3=http://@host3@:23793
 initial-cluster-state: new
+enable-grpc-gateway: true

@@ -77,6 +77,11 @@ public final class BaselineCommand implements Callable<Integer> {
                             + " grant without any warm-up")
     private boolean cold;
 
+    @Option(
+            names = "--annotated",
+            description = "let callers that block use a Spring bean's method with @Locked")
+    private boolean annotated;
+
     @Option(names = "--tls", description = "use TLS between the nodes, and for the clients")
     private boolean tls;
 
@@ -177,6 +182,7 @@ public final class BaselineCommand implements Callable<Integer> {
         System.out.println((cold ? "starting " : "starting and warming up ") + nodes.jar());
         List<String> yaml = new ArrayList<>(isBaseline ? baselineYaml : List.of());
         List<String> clientOptions = new ArrayList<>();
+        clientOptions.add("-D" + RaftLockPeer.ANNOTATED_PROPERTY + "=" + annotated);
         if (tls) {
             Path files = issueCertificate(folder, site);
             yaml.add(

@@ -1,21 +1,22 @@
 package io.raftlock.bench.load;
 
-import io.raftlock.bench.peer.PeerLock;
+import io.raftlock.bench.peer.PeerCycle;
 import io.raftlock.harness.host.Daemons;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A thread for each lock. */
 final class BlockingCallers implements Callers {
-    private final List<PeerLock> locks;
+    private final List<PeerCycle> locks;
     private final Meter meter;
     private final Pace pace;
     private final CountDownLatch running;
 
-    BlockingCallers(List<PeerLock> locks, Meter meter, Pace pace) {
+    BlockingCallers(List<? extends PeerCycle> locks, Meter meter, Pace pace) {
         this.locks = List.copyOf(locks);
         this.meter = meter;
         this.pace = pace;
@@ -25,7 +26,7 @@ final class BlockingCallers implements Callers {
     @Override
     public void start() {
         int number = 0;
-        for (PeerLock lock : locks) {
+        for (PeerCycle lock : locks) {
             Daemons.start("caller-" + number, () -> run(lock));
             number++;
         }
@@ -37,7 +38,7 @@ final class BlockingCallers implements Callers {
     }
 
     @SuppressWarnings("IllegalCatch") // Whatever a client throws ends the run, with its words.
-    private void run(PeerLock lock) {
+    private void run(PeerCycle lock) {
         try {
             while (!meter.stopping()) {
                 cycle(lock);
@@ -49,11 +50,10 @@ final class BlockingCallers implements Callers {
         }
     }
 
-    private void cycle(PeerLock lock) throws Exception {
+    private void cycle(PeerCycle lock) throws Exception {
         long asked = pace.next();
-        lock.acquire();
-        long granted = System.nanoTime();
-        lock.release();
-        meter.cycle(asked, granted, System.nanoTime());
+        AtomicLong granted = new AtomicLong();
+        lock.run(() -> granted.setPlain(System.nanoTime()));
+        meter.cycle(asked, granted.getPlain(), System.nanoTime());
     }
 }

@@ -2,6 +2,7 @@ package io.raftlock.bench.load;
 
 import io.raftlock.bench.peer.AsyncPeerLock;
 import io.raftlock.bench.peer.Peer;
+import io.raftlock.bench.peer.PeerCycle;
 import io.raftlock.bench.peer.PeerLock;
 import io.raftlock.bench.peer.RenewablePeerLock;
 
@@ -33,7 +34,7 @@ interface Callers {
                             new Pace.ByClock(cell.perSecond(), System.nanoTime()));
             case HOT -> {
                 HandOffs handOffs = new HandOffs(meter);
-                List<PeerLock> locks =
+                List<PeerCycle> locks =
                         blocking(cell, clients).stream().map(handOffs::timed).toList();
                 yield new BlockingCallers(locks, meter, new Pace.AtOnce());
             }
@@ -55,8 +56,8 @@ interface Callers {
         };
     }
 
-    private static List<PeerLock> blocking(Cell cell, List<Peer> clients) {
-        return spread(cell, clients, Peer::lock);
+    private static List<PeerCycle> blocking(Cell cell, List<Peer> clients) {
+        return spread(cell, clients, Peer::cycle);
     }
 
     private static <T> List<T> spread(

@@ -1,6 +1,6 @@
 package io.raftlock.bench.load;
 
-import io.raftlock.bench.peer.PeerLock;
+import io.raftlock.bench.peer.PeerCycle;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,27 +22,23 @@ final class HandOffs {
     }
 
     /** Returns the lock, with its hand-offs reported. */
-    PeerLock timed(PeerLock lock) {
-        return new PeerLock() {
-            @Override
-            public void acquire() throws Exception {
-                long asked = System.nanoTime();
-                lock.acquire();
-                if (holders.incrementAndGet() > 1) {
-                    meter.failed(new LoadFailure("two callers hold the lock at once"));
-                }
-                long released = releasingNanos;
-                long granted = System.nanoTime();
-                meter.handedOff(granted - released);
-                meter.waited(granted - asked);
-            }
-
-            @Override
-            public void release() throws Exception {
-                releasingNanos = System.nanoTime();
-                holders.decrementAndGet();
-                lock.release();
-            }
+    PeerCycle timed(PeerCycle lock) {
+        return task -> {
+            long asked = System.nanoTime();
+            lock.run(() -> hold(asked, task));
         };
+    }
+
+    private void hold(long askedNanos, Runnable task) {
+        if (holders.incrementAndGet() > 1) {
+            meter.failed(new LoadFailure("two callers hold the lock at once"));
+        }
+        long released = releasingNanos;
+        long granted = System.nanoTime();
+        meter.handedOff(granted - released);
+        meter.waited(granted - askedNanos);
+        task.run();
+        releasingNanos = System.nanoTime();
+        holders.decrementAndGet();
     }
 }

@@ -6,6 +6,11 @@ public interface Peer extends AutoCloseable {
     /** Returns the lock of that name, for one caller. */
     PeerLock lock(String name);
 
+    /** Returns the same lock, for a caller that holds it while a task runs. */
+    default PeerCycle cycle(String name) {
+        return lock(name);
+    }
+
     /**
      * Returns the lock of that name, for one chain of futures.
      *

@@ -3,7 +3,7 @@ package io.raftlock.bench.peer;
 import java.util.concurrent.locks.Lock;
 
 /** A lock of some system, as one caller uses it. For one thread, always the same one. */
-public interface PeerLock {
+public interface PeerLock extends PeerCycle {
 
     /** Returns the lock of a client whose locks are those of the JDK. */
     static PeerLock of(Lock lock) {
@@ -33,4 +33,11 @@ public interface PeerLock {
      * @throws Exception of the system's client, if that did not succeed
      */
     void release() throws Exception;
+
+    @Override
+    default void run(Runnable task) throws Exception {
+        acquire();
+        task.run();
+        release();
+    }
 }

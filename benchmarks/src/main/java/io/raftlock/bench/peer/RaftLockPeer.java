@@ -19,13 +19,18 @@ public final class RaftLockPeer implements Peer {
     /** If this system property names the file of a CA, clients use TLS. */
     public static final String CA_PROPERTY = "raftlock.bench.ca";
 
+    /** If this system property is true, callers that block use a method with {@code @Locked}. */
+    public static final String ANNOTATED_PROPERTY = "raftlock.bench.annotated";
+
     private final List<String> endpoints;
     private final RaftLockClient client;
+    private final @Nullable LockedMethods methods;
     private volatile @Nullable KeepAlives keepAlives;
 
     private RaftLockPeer(List<String> endpoints, RaftLockClient client) {
         this.endpoints = List.copyOf(endpoints);
         this.client = client;
+        methods = Boolean.getBoolean(ANNOTATED_PROPERTY) ? LockedMethods.on(client) : null;
     }
 
     /**
@@ -60,6 +65,12 @@ public final class RaftLockPeer implements Peer {
     @Override
     public PeerLock lock(String name) {
         return PeerLock.of(client.lock(name));
+    }
+
+    @Override
+    public PeerCycle cycle(String name) {
+        LockedMethods bean = methods;
+        return bean == null ? lock(name) : task -> bean.mutex(name, task);
     }
 
     @Override

@@ -79,7 +79,8 @@ final class OutageRun {
     private void start(RedissonVersion version) throws IOException {
         Path log = folder.resolve(version.name() + ".log");
         String prefix = folder.getFileName() + "/" + version.name() + "/";
-        List<String> command = version.command(prefix, service.sentinelPorts());
+        List<String> command =
+                version.command(prefix, service.sentinelPorts(), service.wrappedEndpoints());
         LineProcess process = new LineProcess(command, Map.of(), Redirect.to(log.toFile()));
         clients.add(new Client(version.name(), process, log));
     }

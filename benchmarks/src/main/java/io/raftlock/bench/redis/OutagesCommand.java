@@ -37,6 +37,7 @@ import java.util.concurrent.Future;
                 "Runs several versions of Redisson through faults of raft-lock and of Redis with Sentinel, and counts exceptions, late wake-ups, surplus holds, lost locks and overlaps. Each fault and repeat takes about 50 s. Exits with 1 after an overlap on raft-lock, or if a run fails.")
 public final class OutagesCommand implements Callable<Integer> {
     private static final String RAFT_LOCK = "raft-lock";
+    private static final String WRAPPER = "wrapper";
     private static final String REDIS = "redis";
     private static final int FAILED = 1;
 
@@ -44,8 +45,9 @@ public final class OutagesCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "SYSTEM",
-            defaultValue = RAFT_LOCK + "," + REDIS,
-            description = "systems to run side by side (default: ${DEFAULT-VALUE})")
+            defaultValue = RAFT_LOCK + "," + WRAPPER + "," + REDIS,
+            description =
+                    "systems to run side by side: raft-lock's Redis port, raft-lock through the wrapper, or Redis (default: ${DEFAULT-VALUE})")
     private Set<String> systems = new LinkedHashSet<>();
 
     @Option(
@@ -98,8 +100,8 @@ public final class OutagesCommand implements Callable<Integer> {
         if (repeats < 1) {
             return complain("--repeats must be at least 1", ExitCode.USAGE);
         }
-        if (!Set.of(RAFT_LOCK, REDIS).containsAll(systems)) {
-            return complain("--systems takes raft-lock, redis or both", ExitCode.USAGE);
+        if (!Set.of(RAFT_LOCK, WRAPPER, REDIS).containsAll(systems)) {
+            return complain("--systems takes any of raft-lock, wrapper and redis", ExitCode.USAGE);
         }
         if (!versionNames.stream().allMatch(name -> name.matches("\\d+\\.\\d+\\.\\d+"))) {
             return complain("--versions takes full versions, such as 3.52.0", ExitCode.USAGE);
@@ -117,7 +119,7 @@ public final class OutagesCommand implements Callable<Integer> {
         }
         Files.writeString(folder.resolve("results.md"), report.table());
         System.out.print("\n" + report.table());
-        if (report.hasOverlap(RAFT_LOCK)) {
+        if (report.hasOverlap(RAFT_LOCK) || report.hasOverlap(WRAPPER)) {
             return complain("a lock on raft-lock had two holders: see " + folder, FAILED);
         }
         return complete ? 0 : complain("some runs failed and are not counted: see above", FAILED);
@@ -130,7 +132,9 @@ public final class OutagesCommand implements Callable<Integer> {
         for (String system : systems) {
             Path own = folder.resolve(system);
             SentinelService service =
-                    system.equals(REDIS) ? new RedisSentinels(own) : new RaftLockSentinels(own);
+                    system.equals(REDIS)
+                            ? new RedisSentinels(own)
+                            : new RaftLockSentinels(own, system.equals(WRAPPER));
             Runtime.getRuntime().addShutdownHook(new Thread(service::close));
             services.put(system, service);
             System.out.println(system + ": " + service.description());

@@ -18,8 +18,16 @@ final class RaftLockSentinels implements SentinelService {
     private final Distribution distribution = Distribution.find();
     private final ProcessCluster cluster;
     private final List<Integer> ports;
+    private final boolean isWrapped;
 
-    RaftLockSentinels(Path folder) {
+    /**
+     * Lays out the nodes.
+     *
+     * @param isWrapped whether locks go through the Java client. The Redis port then only stands in
+     *     for the application's idle Redis
+     */
+    RaftLockSentinels(Path folder, boolean isWrapped) {
+        this.isWrapped = isWrapped;
         cluster = ProcessCluster.layOut(folder, 3, List.of());
         ports = new RaftLockNodes(cluster).ports();
     }
@@ -32,6 +40,11 @@ final class RaftLockSentinels implements SentinelService {
     @Override
     public List<Integer> sentinelPorts() {
         return ports;
+    }
+
+    @Override
+    public List<String> wrappedEndpoints() {
+        return isWrapped ? List.of(cluster.endpoints()) : List.of();
     }
 
     @Override

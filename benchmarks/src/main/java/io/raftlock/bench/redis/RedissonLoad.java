@@ -1,5 +1,9 @@
 package io.raftlock.bench.redis;
 
+import io.raftlock.client.RaftLockClient;
+import io.raftlock.redisson.LockStage;
+import io.raftlock.redisson.RedissonLocks;
+
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
@@ -23,10 +27,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One Redisson client under load, in a process of its own. It runs on any version of Redisson, and
- * has no other library. It connects, starts the load at the first line of its input, and releases
- * its locks and prints its findings at the second. It ends when its input ends.
+ * on the Netty that comes with it. It connects, starts the load at the first line of its input, and
+ * releases its locks and prints its findings at the second. It ends when its input ends.
  */
 public final class RedissonLoad {
+    /** If this system property has endpoints, the locks go there through the wrapper. */
+    static final String WRAP_PROPERTY = "raftlock.bench.wrap";
+
     static final String MASTER_NAME = "raft-lock";
     static final String CONNECTED = "connected";
     static final String LOADED = "loaded";
@@ -73,7 +80,16 @@ public final class RedissonLoad {
             config.useSentinelServers()
                     .setMasterName(MASTER_NAME)
                     .addSentinelAddress(Arrays.copyOfRange(arguments, 1, arguments.length));
-            RedissonLoad load = new RedissonLoad(Redisson.create(config), arguments[0]);
+            RedissonClient redisson = Redisson.create(config);
+            String endpoints = System.getProperty(WRAP_PROPERTY, "");
+            if (!endpoints.isEmpty()) {
+                redisson =
+                        RedissonLocks.wrap(
+                                redisson,
+                                RaftLockClient.builder().endpoints(endpoints),
+                                LockStage.NEW);
+            }
+            RedissonLoad load = new RedissonLoad(redisson, arguments[0]);
             System.out.println(CONNECTED);
             orders.acquire();
             load.begin();

@@ -1,10 +1,13 @@
 package io.raftlock.bench.redis;
 
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.Programs;
+import io.raftlock.redisson.RedissonLocks;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -68,8 +71,19 @@ record RedissonVersion(String name, String classPath) {
         return Files.copy(jar, folder.resolve("load.jar"), StandardCopyOption.REPLACE_EXISTING);
     }
 
+    private static String jarOf(Class<?> type) {
+        return Path.of(
+                        URI.create(
+                                type.getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toString()))
+                .toString();
+    }
+
     /** Returns the command that runs {@link RedissonLoad}. */
-    List<String> command(String lockPrefix, List<Integer> sentinelPorts) {
+    List<String> command(
+            String lockPrefix, List<Integer> sentinelPorts, List<String> wrappedEndpoints) {
         List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
         command.addAll(Programs.SMALL_JVM);
         command.addAll(
@@ -77,8 +91,16 @@ record RedissonVersion(String name, String classPath) {
                         "-XX:MaxDirectMemorySize=512m",
                         "-Dorg.slf4j.simpleLogger.showDateTime=true",
                         "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+                        "-D"
+                                + RedissonLoad.WRAP_PROPERTY
+                                + "="
+                                + String.join(",", wrappedEndpoints),
                         "-cp",
-                        classPath,
+                        String.join(
+                                File.pathSeparator,
+                                classPath,
+                                jarOf(RaftLockClient.class),
+                                jarOf(RedissonLocks.class)),
                         RedissonLoad.class.getName(),
                         lockPrefix));
         sentinelPorts.forEach(port -> command.add("redis://127.0.0.1:" + port));

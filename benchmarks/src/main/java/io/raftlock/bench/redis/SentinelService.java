@@ -11,6 +11,13 @@ interface SentinelService extends AutoCloseable {
 
     List<Integer> sentinelPorts();
 
+    /**
+     * Returns the endpoints to which the clients' locks are wrapped, or nothing if they are not.
+     */
+    default List<String> wrappedEndpoints() {
+        return List.of();
+    }
+
     /** Starts the servers that are down, and waits until all follow one leader. */
     void heal();
 

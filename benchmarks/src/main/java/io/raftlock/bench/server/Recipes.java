@@ -74,7 +74,7 @@ public final class Recipes {
                                 .formatted(program, debianPackage));
     }
 
-    static boolean onPath(String program) {
+    public static boolean onPath(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
@@ -87,7 +87,9 @@ public final class Recipes {
         return switch (system) {
             case RAFT_LOCK, RAFT_LOCK_ASYNC_RELEASE, RAFT_LOCK_HAND_OFF, RAFT_LOCK_REDIS_PORT ->
                     tuning == Tuning.THROUGHPUT
-                            ? List.of("redis-address: @host@:2770@id@")
+                            ? List.of(
+                                    "redis-address: @host@:2770@id@",
+                                    "api-address: @host@:2780@id@")
                             : List.of();
             case HAZELCAST -> List.of();
             case REDIS -> List.of("save \"\"", "appendonly no");

@@ -131,6 +131,16 @@ public final class Servers implements AutoCloseable {
         return hostAndPort(node + 1, Recipes.adminPort(node + 1));
     }
 
+    /** Returns host:port of the Redis port of a node of raft-lock; its number counts from 0. */
+    public String redisAddress(int node) {
+        return hostAndPort(node + 1, 27_701 + node);
+    }
+
+    /** Returns host:port of the HTTP API of a node of raft-lock; its number counts from 0. */
+    public String apiAddress(int node) {
+        return hostAndPort(node + 1, 27_801 + node);
+    }
+
     /** Returns the process of one; its number counts from 0. */
     public ServerProcess process(int server) {
         return started.get(server).process;

@@ -1,7 +1,9 @@
 package io.raftlock.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.raftlock.bench.peer.PeerCycle;
 import io.raftlock.bench.peer.PeerLock;
 
 import org.junit.jupiter.api.Test;
@@ -13,17 +15,16 @@ class HandOffsTest {
     private final HandOffs handOffs = new HandOffs(meter);
 
     /** Each has a lock of its own, so nothing keeps them apart. */
-    private final PeerLock first = handOffs.timed(PeerLock.of(new ReentrantLock()));
+    private final PeerCycle first = handOffs.timed(PeerLock.of(new ReentrantLock()));
 
-    private final PeerLock second = handOffs.timed(PeerLock.of(new ReentrantLock()));
+    private final PeerCycle second = handOffs.timed(PeerLock.of(new ReentrantLock()));
 
     @Test
     void aSecondHolderFailsTheRun() throws Exception {
-        first.acquire();
-        first.release();
-        second.acquire();
+        first.run(() -> {});
+        second.run(() -> {});
         assertThat(meter.failure()).isEmpty();
-        first.acquire();
+        first.run(() -> assertDoesNotThrow(() -> second.run(() -> {})));
         assertThat(meter.failure().orElseThrow()).hasMessage("two callers hold the lock at once");
     }
 
