@@ -96,6 +96,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>${redisson.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-hibernate</artifactId>
       <scope>test</scope>
@@ -169,6 +181,7 @@
             <d>org.aspectj:aspectjweaver</d>
             <d>org.mariadb.jdbc:mariadb-java-client</d>
             <d>org.postgresql:postgresql</d>
+            <d>org.redisson:redisson</d>
             <d>org.springframework.boot:spring-boot-hibernate</d>
             <d>org.springframework.boot:spring-boot-starter-*</d>
           </ignoredUnusedDeclaredDependencies>
