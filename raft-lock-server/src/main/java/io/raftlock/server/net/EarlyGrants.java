@@ -54,7 +54,12 @@ final class EarlyGrants {
      *
      * @param isDropped whether it has failed to enter the log, so that its client must resend it
      */
-    private record Received(Request.Release release, long nanos, boolean isDropped) {}
+    private record Received(Request.Release release, long nanos, boolean isDropped) {
+        /** Whether queries may have stopped waiting for it. */
+        boolean isOverdue(long nowNanos) {
+            return isDropped || nowNanos - nanos >= PATIENCE_NANOS;
+        }
+    }
 
     /** The received releases of one lock, and the last ticket that was announced. */
     private static final class Chain {
@@ -175,7 +180,7 @@ final class EarlyGrants {
         Chain chain = chains.get(name);
         Received received = chain == null ? null : chain.releases.get(hold.claim());
         return !sessions.isCaughtUp(hold.claim().session())
-                || (received != null && received.isDropped());
+                || (received != null && received.isOverdue(clock.nanos()));
     }
 
     /** Whether any of the locks is in doubt, and it is too soon to give up on its holder. */

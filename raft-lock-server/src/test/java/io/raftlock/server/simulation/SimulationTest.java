@@ -67,6 +67,11 @@ class SimulationTest {
                 .isPositive();
     }
 
+    @Test
+    void aTokenIsNotCurrentWhileAStalledDiskHoldsUpItsRelease() {
+        assertThat(Simulation.run(Schedule.withTraits(2_088_892)).grants()).isPositive();
+    }
+
     private void run(long seed) {
         try {
             Simulation.Result result = Simulation.run(Schedule.withTraits(seed));
