@@ -17,6 +17,7 @@ import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.session.NodeClock;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ final class AdministrativeRequests {
     private final Administration administration;
     private final Permissions permissions;
     private final ReplicatedLog log;
+    private final NodeClock clock;
     private final CommonFormat format;
     private final ClientQuotas quotas;
     private final Answers answers;
@@ -58,6 +60,7 @@ final class AdministrativeRequests {
             Administration administration,
             Permissions permissions,
             ReplicatedLog log,
+            NodeClock clock,
             CommonFormat format,
             ClientQuotas quotas,
             Answers answers,
@@ -66,6 +69,7 @@ final class AdministrativeRequests {
         this.administration = administration;
         this.permissions = permissions;
         this.log = log;
+        this.clock = clock;
         this.format = format;
         this.answers = answers;
         this.earlyGrants = earlyGrants;
@@ -203,11 +207,21 @@ final class AdministrativeRequests {
             if (!checkCanPropose(command)) {
                 return;
             }
+            // Until the release is applied, keep-alives renew the holder's lease without telling
+            // it.
+            // That time must not count towards its deadline.
+            boolean pausesClock = awaitsHolder(command);
+            if (pausesClock) {
+                clock.cluster().pause(clock.nanos());
+            }
             earlyGrants.suspend();
             log.propose(
                     command,
                     verdict -> {
                         earlyGrants.resume();
+                        if (pausesClock) {
+                            clock.cluster().resume(clock.nanos());
+                        }
                         if (verdict instanceof Verdict.Done done
                                 && done.outcome() instanceof Outcome.Overtaken) {
                             // Another request has made the same change.
@@ -222,6 +236,11 @@ final class AdministrativeRequests {
                         }
                         answers.answer(connection, callId, /* number= */ 0, verdict);
                     });
+        }
+
+        private static boolean awaitsHolder(Command command) {
+            return command instanceof Command.Attributed(_, _, Command.ForceRelease force)
+                    && force.graceMillis() == Request.ForceRelease.UNTIL_HEARD;
         }
 
         /** Attaches the actor and the reason for the history. */

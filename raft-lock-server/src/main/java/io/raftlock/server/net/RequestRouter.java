@@ -78,6 +78,7 @@ public final class RequestRouter {
                         administration,
                         permissions,
                         log,
+                        clock,
                         format,
                         quotas,
                         answers,

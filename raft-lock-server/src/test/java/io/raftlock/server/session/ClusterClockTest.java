@@ -21,6 +21,19 @@ class ClusterClockTest {
         assertThat(clock.millis(101 * SECOND)).isEqualTo(2_000);
     }
 
+    @Test
+    void itStandsStillUntilEveryPauseHasEndedEvenInANewTerm() {
+        clock.start(3, 500, 10 * SECOND);
+        clock.pause(11 * SECOND);
+        clock.pause(12 * SECOND);
+        clock.resume(13 * SECOND);
+        assertThat(clock.millis(14 * SECOND)).isEqualTo(1_500);
+        clock.stop(15 * SECOND);
+        clock.start(4, 1_500, 16 * SECOND);
+        clock.resume(17 * SECOND);
+        assertThat(clock.millis(18 * SECOND)).isEqualTo(2_500);
+    }
+
     /** As after a failed leadership transfer: entries with later stamps may be in flight. */
     @Test
     void itDoesNotGoBackWhenATermGoesOn() {

@@ -72,6 +72,11 @@ class SimulationTest {
         assertThat(Simulation.run(Schedule.withTraits(2_088_892)).grants()).isPositive();
     }
 
+    @Test
+    void aForcedReleaseThatIsCommittedLateStillWaitsForItsHolder() {
+        assertThat(Simulation.run(Schedule.withTraits(3_020_348)).grants()).isPositive();
+    }
+
     private void run(long seed) {
         try {
             Simulation.Result result = Simulation.run(Schedule.withTraits(seed));
