@@ -208,8 +208,7 @@ final class AdministrativeRequests {
                 return;
             }
             // Until the release is applied, keep-alives renew the holder's lease without telling
-            // it.
-            // That time must not count towards its deadline.
+            // it. That time must not count towards its deadline.
             boolean pausesClock = awaitsHolder(command);
             if (pausesClock) {
                 clock.cluster().pause(clock.nanos());
