@@ -25,8 +25,7 @@ record FencedCalls(Branch branch, String lock, String counter) {
         if (command.equals("INCR") && arguments.size() == 2 && counter.equals(arguments.get(1))) {
             return branch.tokenOfAcquire(branch.key(lock));
         }
-        KeyCalls.requireAllowedInScripts(command);
-        Object result = new KeyCalls(branch, arguments).run();
+        Object result = new KeyCalls(branch, arguments).runInScript();
         return command.equals("PTTL") && result.equals((double) Branch.PERSISTENT)
                 ? ENDLESS_TTL_MILLIS
                 : result;

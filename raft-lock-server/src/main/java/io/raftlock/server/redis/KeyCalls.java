@@ -81,13 +81,6 @@ final class KeyCalls {
         return isCommand(upperCaseName) || ONLY_IN_SCRIPTS.contains(upperCaseName);
     }
 
-    static void requireAllowedInScripts(String command) {
-        String name = Words.upper(command);
-        if (!isAllowedInScripts(name)) {
-            throw new UnsupportedScript("calls " + Words.excerpt(name));
-        }
-    }
-
     static Refusal onlyInScripts(String command) {
         return Refusal.byPolicy(
                 command
@@ -136,6 +129,14 @@ final class KeyCalls {
             case "DELEX" -> deleteIfEqual();
             default -> throw Refusal.notALockCommand(command);
         };
+    }
+
+    /** As {@link #run}, but an unknown command makes the calling script unsupported. */
+    Object runInScript() {
+        if (!isAllowedInScripts(command)) {
+            throw new UnsupportedScript("calls " + Words.excerpt(command));
+        }
+        return run();
     }
 
     /**
@@ -255,11 +256,7 @@ final class KeyCalls {
         // An even word count means that the last key has no value. In that case, pass a maximum of
         // 0 so that the check fails.
         requireCount(3, arguments.size() % 2 == 1 ? Integer.MAX_VALUE : 0);
-        List<Integer> keys = new ArrayList<>();
-        for (int index = 1; index < arguments.size(); index += 2) {
-            keys.add(key(index));
-        }
-        return keys;
+        return keysEvery(2);
     }
 
     private Object getRange() {
@@ -371,8 +368,12 @@ final class KeyCalls {
 
     private List<Integer> allKeys() {
         requireCount(2, Integer.MAX_VALUE);
+        return keysEvery(1);
+    }
+
+    private List<Integer> keysEvery(int words) {
         List<Integer> keys = new ArrayList<>();
-        for (int index = 1; index < arguments.size(); index++) {
+        for (int index = 1; index < arguments.size(); index += words) {
             keys.add(key(index));
         }
         return keys;

@@ -32,8 +32,8 @@ final class LuaLexer {
                     "until",
                     "while");
     private static final Set<String> TWO_CHAR_OPERATORS = Set.of("==", "~=", "<=", ">=", "..");
-    private static final String ESCAPE_LETTERS = "abfnrtv";
-    private static final String ESCAPE_VALUES = "\007\b\f\n\r\t\013";
+    private static final String ESCAPE_LETTERS = "abfnrtv\\\"'";
+    private static final String ESCAPE_VALUES = "\007\b\f\n\r\t\013\\\"'";
 
     enum Kind {
         NAME,
@@ -148,10 +148,6 @@ final class LuaLexer {
         if (ESCAPE_LETTERS.indexOf(first) >= 0) {
             position++;
             return ESCAPE_VALUES.charAt(ESCAPE_LETTERS.indexOf(first));
-        }
-        if (first == '\\' || first == '"' || first == '\'') {
-            position++;
-            return first;
         }
         int start = position;
         while (isDigit(peek(0)) && position < start + 3) {

@@ -79,8 +79,7 @@ final class LuaLibrary {
         if (FencedCalls.isFencedAcquire(keys)) {
             return new FencedCalls(branch, keys.get(0), keys.get(1)).run(command, arguments);
         }
-        KeyCalls.requireAllowedInScripts(command);
-        return new KeyCalls(branch, arguments).run();
+        return new KeyCalls(branch, arguments).runInScript();
     }
 
     private static Object singleArgument(Member function, List<Object> arguments) {
@@ -109,33 +108,26 @@ final class LuaLibrary {
         return new Status(true, line.contains(" ") ? line : "ERR " + line);
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private Object toText(Object value) {
-        if (value instanceof LuaValues.StoredValue stored) {
-            return branch.existed(stored.key()) ? stored : "false";
-        }
-        if (value == NIL) {
-            return "nil";
-        }
-        return value instanceof Boolean ? value.toString() : LuaValues.text(value);
+        return switch (value) {
+            case LuaValues.StoredValue stored -> branch.existed(stored.key()) ? stored : "false";
+            case LuaValues.Nil _ -> "nil";
+            case Boolean _ -> value.toString();
+            default -> LuaValues.text(value);
+        };
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private String typeOf(Object value) {
-        if (value instanceof LuaValues.StoredValue stored) {
-            return branch.existed(stored.key()) ? "string" : "boolean";
-        } else if (value instanceof String || value instanceof LuaValues.Prefix) {
-            return "string";
-        } else if (value instanceof Double || value instanceof LuaValues.Ttl) {
-            return "number";
-        } else if (value instanceof Table || value instanceof Status) {
-            return "table";
-        } else if (value instanceof Boolean) {
-            return "boolean";
-        } else if (value == NIL) {
-            return "nil";
-        }
-        throw wrongArguments("type", "a value that is not a function");
+        return switch (value) {
+            case LuaValues.StoredValue stored ->
+                    branch.existed(stored.key()) ? "string" : "boolean";
+            case String _, LuaValues.Prefix _ -> "string";
+            case Double _, LuaValues.Ttl _ -> "number";
+            case Table _, Status _ -> "table";
+            case Boolean _ -> "boolean";
+            case LuaValues.Nil _ -> "nil";
+            default -> throw wrongArguments("type", "a value that is not a function");
+        };
     }
 
     private static Object insert(List<Object> arguments) {

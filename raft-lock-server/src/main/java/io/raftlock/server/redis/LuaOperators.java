@@ -18,12 +18,12 @@ final class LuaOperators {
         this.branch = branch;
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     boolean isTrue(Object value) {
-        if (value instanceof StoredValue stored) {
-            return branch.existed(stored.key());
-        }
-        return value != LuaValues.NIL && !value.equals(false);
+        return switch (value) {
+            case StoredValue stored -> branch.existed(stored.key());
+            case LuaValues.Nil _ -> false;
+            default -> !value.equals(false);
+        };
     }
 
     Object unary(String operator, Object operand) {
@@ -37,13 +37,13 @@ final class LuaOperators {
     }
 
     private static int length(Object value) {
-        if (value instanceof LuaValues.Table table) {
-            return table.length();
-        }
-        if (value instanceof String text) {
-            return text.length();
-        }
-        throw new UnsupportedScript("takes the length of something other than a list or a string");
+        return switch (value) {
+            case LuaValues.Table table -> table.length();
+            case String text -> text.length();
+            default ->
+                    throw new UnsupportedScript(
+                            "takes the length of something other than a list or a string");
+        };
     }
 
     Object binary(String operator, Object left, Object right) {

@@ -9,7 +9,6 @@ import io.raftlock.server.redis.LuaLexer.Token;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Parses the subset of Lua 5.1 that lock scripts use, and refuses the rest. */
@@ -18,21 +17,6 @@ final class LuaParser {
 
     private static final int MAX_DEPTH = 50;
     private static final int UNARY_PRECEDENCE = 7;
-    private static final Map<String, Integer> BINARY_PRECEDENCE =
-            Map.ofEntries(
-                    Map.entry("or", 1),
-                    Map.entry("and", 2),
-                    Map.entry("<", 3),
-                    Map.entry(">", 3),
-                    Map.entry("<=", 3),
-                    Map.entry(">=", 3),
-                    Map.entry("~=", 3),
-                    Map.entry("==", 3),
-                    Map.entry("..", 4),
-                    Map.entry("+", 5),
-                    Map.entry("-", 5),
-                    Map.entry("*", 6),
-                    Map.entry("/", 6));
     private static final Set<String> BLOCK_ENDS = Set.of("end", "else", "elseif");
 
     private final List<Token> tokens;
@@ -194,6 +178,13 @@ final class LuaParser {
         return expressions;
     }
 
+    /** Reads a list that may be empty, and the symbol that closes it. */
+    private List<Expression> expressionsUntil(String closingSymbol) {
+        List<Expression> expressions = nextIs(closingSymbol) ? List.of() : expressions();
+        expect(closingSymbol);
+        return expressions;
+    }
+
     /** Parses an expression, consuming operators that bind more tightly than {@code precedence}. */
     private Expression expression(int precedence) {
         descend();
@@ -201,17 +192,25 @@ final class LuaParser {
                 nextIs("not") || nextIs("-") || nextIs("#")
                         ? new Lua.Unary(take().text(), expression(UNARY_PRECEDENCE))
                         : simpleExpression();
-        while (peek().kind() == Kind.SYMBOL
-                && BINARY_PRECEDENCE.getOrDefault(peek().text(), 0) > precedence) {
+        while (peek().kind() == Kind.SYMBOL && precedenceOf(peek().text()) > precedence) {
             String operator = take().text();
-            left =
-                    new Lua.Binary(
-                            operator,
-                            left,
-                            expression(BINARY_PRECEDENCE.getOrDefault(operator, 0)));
+            left = new Lua.Binary(operator, left, expression(precedenceOf(operator)));
         }
         depth--;
         return left;
+    }
+
+    /** Returns 0 for a symbol that is not a binary operator. */
+    private static int precedenceOf(String symbol) {
+        return switch (symbol) {
+            case "or" -> 1;
+            case "and" -> 2;
+            case "<", ">", "<=", ">=", "~=", "==" -> 3;
+            case ".." -> 4;
+            case "+", "-" -> 5;
+            case "*", "/" -> 6;
+            default -> 0;
+        };
     }
 
     private Expression simpleExpression() {
@@ -239,9 +238,7 @@ final class LuaParser {
             expect("}");
             return new Lua.ReplyTable(field.equals("err"), line);
         }
-        List<Expression> elements = nextIs("}") ? List.of() : expressions();
-        expect("}");
-        return new Lua.ListOf(elements);
+        return new Lua.ListOf(expressionsUntil("}"));
     }
 
     /** Parses a name or a parenthesized expression, and any indexes and calls that follow it. */
@@ -253,24 +250,18 @@ final class LuaParser {
         } else {
             prefix = new Lua.Name(name());
         }
-        while (nextIs(".") || nextIs("[") || nextIs("(")) {
+        while (true) {
             if (accept(".")) {
                 prefix = new Lua.Index(prefix, new Constant(name()));
             } else if (accept("[")) {
                 prefix = new Lua.Index(prefix, expression(0));
                 expect("]");
+            } else if (accept("(")) {
+                prefix = new Lua.Call(prefix, expressionsUntil(")"));
             } else {
-                prefix = call(prefix);
+                return prefix;
             }
         }
-        return prefix;
-    }
-
-    private Expression call(Expression function) {
-        expect("(");
-        List<Expression> arguments = nextIs(")") ? List.of() : expressions();
-        expect(")");
-        return new Lua.Call(function, arguments);
     }
 
     private void descend() {

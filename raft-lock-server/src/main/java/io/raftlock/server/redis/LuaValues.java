@@ -29,7 +29,7 @@ final class LuaValues {
 
     private LuaValues() {}
 
-    private enum Nil {
+    enum Nil {
         NIL
     }
 
@@ -125,24 +125,15 @@ final class LuaValues {
 
     /** Converts a value as {@code tonumber} does, returning {@link #NIL} if it is not numeric. */
     static Object toNumber(Object value) {
-        if (value instanceof Double
-                || value instanceof Ttl
-                || value instanceof Count
-                || value instanceof Token) {
-            return value;
-        }
-        if (value instanceof StoredValue || value instanceof Prefix) {
-            throw new UnsupportedScript("computes with the value of a key");
-        }
-        if (value instanceof String text) {
-            if (DECIMAL.matcher(text).matches()) {
-                return Double.valueOf(text.strip());
-            }
-            if (NON_DECIMAL_NUMBER.matcher(text).matches()) {
-                throw new UnsupportedScript("has a number that is not decimal");
-            }
-        }
-        return NIL;
+        return switch (value) {
+            case Double _, Ttl _, Count _, Token _ -> value;
+            case StoredValue _, Prefix _ ->
+                    throw new UnsupportedScript("computes with the value of a key");
+            case String text when DECIMAL.matcher(text).matches() -> Double.valueOf(text.strip());
+            case String text when NON_DECIMAL_NUMBER.matcher(text).matches() ->
+                    throw new UnsupportedScript("has a number that is not decimal");
+            default -> NIL;
+        };
     }
 
     static double number(Object value) {

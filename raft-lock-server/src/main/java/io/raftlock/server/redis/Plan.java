@@ -118,39 +118,37 @@ final class Plan {
     /** Converts a result to a reply, following Redis's rules for script results. */
     private ReplyBuilder replyBuilder(Branch branch, Object value, int depth) {
         replyBytes += ELEMENT_BYTES + textLength(value);
-        if (value instanceof LuaValues.StoredValue stored) {
-            return valueBuilder(branch, stored.key());
-        }
-        if (value instanceof LuaValues.StoredCount count) {
-            readsValues = true;
-            return result ->
-                    new Reply.Bulk(
-                            new BigInteger(result.keys().get(count.key()).value().toArray())
-                                    .toString());
-        }
-        if (value instanceof LuaValues.StoredTtl stored) {
-            return ttlBuilder(branch, stored.ifExpiring());
-        }
-        if (value instanceof LuaValues.Ttl ttl) {
-            return result -> new Reply.Int(ttl.resolve(result.keys().get(ttl.key()).ttlMillis()));
-        }
-        if (value instanceof LuaValues.Token token) {
-            return result -> tokenOf(result.keys().get(token.key()), token.ifMissing());
-        }
-        if (value instanceof LuaValues.Table table) {
-            replyElements += table.length();
-            if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
-                throw new UnsupportedScript("returns too large a table");
+        return switch (value) {
+            case LuaValues.StoredValue stored -> valueBuilder(branch, stored.key());
+            case LuaValues.StoredCount count -> {
+                readsValues = true;
+                yield result ->
+                        new Reply.Bulk(
+                                new BigInteger(result.keys().get(count.key()).value().toArray())
+                                        .toString());
             }
-            branch.spendSteps(table.length());
-            List<ReplyBuilder> builders = new ArrayList<>();
-            table.elements()
-                    .forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));
-            return result ->
-                    new Reply.Array(builders.stream().map(each -> each.apply(result)).toList());
-        }
-        Reply constant = constant(value);
-        return result -> constant;
+            case LuaValues.StoredTtl stored -> ttlBuilder(branch, stored.ifExpiring());
+            case LuaValues.Ttl ttl ->
+                    result -> new Reply.Int(ttl.resolve(result.keys().get(ttl.key()).ttlMillis()));
+            case LuaValues.Token token ->
+                    result -> tokenOf(result.keys().get(token.key()), token.ifMissing());
+            case LuaValues.Table table -> {
+                replyElements += table.length();
+                if (depth == MAX_REPLY_DEPTH || replyElements > MAX_REPLY_ELEMENTS) {
+                    throw new UnsupportedScript("returns too large a table");
+                }
+                branch.spendSteps(table.length());
+                List<ReplyBuilder> builders = new ArrayList<>();
+                table.elements()
+                        .forEach(element -> builders.add(replyBuilder(branch, element, depth + 1)));
+                yield result ->
+                        new Reply.Array(builders.stream().map(each -> each.apply(result)).toList());
+            }
+            default -> {
+                Reply constant = constant(value);
+                yield result -> constant;
+            }
+        };
     }
 
     private static int textLength(Object value) {
@@ -194,23 +192,21 @@ final class Plan {
         return key.token() == 0 ? ifMissing : new Reply.Int(key.token());
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is what matters here
     private static Reply constant(Object value) {
-        if (value instanceof Reply reply) {
-            return reply;
-        } else if (value instanceof Double number) {
-            return new Reply.Int(
-                    LuaValues.wholeNumber(number < 0 ? Math.ceil(number) : Math.floor(number)));
-        } else if (value instanceof String text) {
-            return new Reply.Bulk(text);
-        } else if (value instanceof LuaValues.Status status) {
-            return status.isError ? new Reply.Failure(status.line) : new Reply.Status(status.line);
-        } else if (value.equals(true)) {
-            return new Reply.Int(1);
-        } else if (value.equals(false) || value == LuaValues.NIL) {
-            return Reply.NIL;
-        }
-        throw new UnsupportedScript("returns a function, a count or a part of a value");
+        return switch (value) {
+            case Reply reply -> reply;
+            case Double number ->
+                    new Reply.Int(
+                            LuaValues.wholeNumber(
+                                    number < 0 ? Math.ceil(number) : Math.floor(number)));
+            case String text -> new Reply.Bulk(text);
+            case LuaValues.Status status ->
+                    status.isError ? new Reply.Failure(status.line) : new Reply.Status(status.line);
+            case Boolean isTrue -> isTrue ? new Reply.Int(1) : Reply.NIL;
+            case LuaValues.Nil _ -> Reply.NIL;
+            default ->
+                    throw new UnsupportedScript("returns a function, a count or a part of a value");
+        };
     }
 
     /** Returns the estimated heap usage of the replies that were prepared for all branches. */
