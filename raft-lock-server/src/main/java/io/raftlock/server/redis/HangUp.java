@@ -5,8 +5,6 @@ package io.raftlock.server.redis;
  * in their list of Redis Sentinels.
  */
 final class HangUp extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     HangUp() {
         super(Upstream.NO_LEADER, null, false, false);
     }

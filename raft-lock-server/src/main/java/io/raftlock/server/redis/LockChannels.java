@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,7 +68,7 @@ final class LockChannels {
     private final Map<String, Waiters> byLock = new ConcurrentHashMap<>();
 
     /** All subscriptions, with the times and in the order of their next reminders. */
-    private final Map<Subscription, Long> dueNanos = new LinkedHashMap<>();
+    private final SequencedMap<Subscription, Long> dueNanos = new LinkedHashMap<>();
 
     private boolean isTicking;
 
@@ -91,8 +92,7 @@ final class LockChannels {
      * Adds or refreshes a subscription, which hears only of locks that its user may acquire now.
      */
     void add(Subscription subscription) {
-        dueNanos.remove(subscription);
-        dueNanos.put(subscription, platform.nanoTime() + REMINDER_INTERVAL_NANOS);
+        dueNanos.putLast(subscription, platform.nanoTime() + REMINDER_INTERVAL_NANOS);
         for (LockName lock : subscription.locks) {
             if (mayWatch(subscription.caller, lock)) {
                 byLock.computeIfAbsent(lock.value(), any -> new Waiters())

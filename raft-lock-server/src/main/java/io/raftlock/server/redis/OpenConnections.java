@@ -123,8 +123,7 @@ final class OpenConnections {
     void addPollingHost(String host) {
         // Polls during an outage do not count, because other clients may share the host.
         if (!node.leadership().leaderId().isEmpty()) {
-            polledAtNanos.remove(host);
-            polledAtNanos.put(host, platform.nanoTime());
+            polledAtNanos.putLast(host, platform.nanoTime());
         }
         if (polledAtNanos.size() > MAX_POLLING_HOSTS) {
             polledAtNanos.pollFirstEntry();

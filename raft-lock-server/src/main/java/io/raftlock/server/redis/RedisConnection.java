@@ -219,7 +219,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
 
     private void push(Reply message) {
         ByteBuf out = channel.alloc().ioBuffer();
-        message.write(out, commands.version());
+        Reply.write(out, commands.version(), message);
         channel.writeAndFlush(out);
     }
 
@@ -378,17 +378,19 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         isExclusiveTaskRunning &= !task.isExclusive();
         task.keys().forEach(keysInUse::remove);
-        slot.isRefused = cause instanceof Refusal;
-        slot.reply = cause instanceof Refusal refusal ? task.refusalReply().apply(refusal) : reply;
-        if (cause instanceof Refusal refusal
-                && refusal.isTemporary()
-                && slot.earlierRefusal == null) {
-            // Fail the queued commands too. Otherwise each would wait for its own timeout, and run
-            // long after its sender gave up.
-            unstartedSlots.forEach(waiting -> waiting.earlierRefusal = refusal);
-        }
-        if (cause instanceof Refusal refusal && refusal.isByPolicy()) {
-            metrics.recordPolicyRefusal(commands.host(), refusal);
+        if (cause instanceof Refusal refusal) {
+            slot.isRefused = true;
+            slot.reply = task.refusalReply().apply(refusal);
+            if (refusal.isTemporary() && slot.earlierRefusal == null) {
+                // Fail the queued commands too. Otherwise each would wait for its own timeout, and
+                // run long after its sender gave up.
+                unstartedSlots.forEach(waiting -> waiting.earlierRefusal = refusal);
+            }
+            if (refusal.isByPolicy()) {
+                metrics.recordPolicyRefusal(commands.host(), refusal);
+            }
+        } else {
+            slot.reply = reply;
         }
         if (slot.reply == null && !(cause instanceof HangUp)) {
             metrics.unknown.incrementAndGet();
@@ -451,7 +453,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
             (slot.isRefused || slot.reply instanceof Reply.Failure ? metrics.refused : metrics.done)
                     .addAndGet(slot.count);
             for (int i = 0; i < slot.count; i++) {
-                slot.reply.write(out, commands.version());
+                Reply.write(out, commands.version(), slot.reply);
             }
         }
     }

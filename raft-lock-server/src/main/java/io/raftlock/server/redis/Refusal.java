@@ -14,8 +14,6 @@ class Refusal extends RuntimeException {
     static final String OTHER_KINDS =
             "in Redisson, change getFairLock to getLock if you need only exclusion; for fair order, read-write locks and semaphores, use the Java client";
 
-    private static final long serialVersionUID = 1;
-
     /**
      * Creates a refusal.
      *

@@ -120,8 +120,6 @@ record Renewal(List<Plan> parts) {
     }
 
     private static boolean isRefused(CompletableFuture<Reply> reply) {
-        return reply.handle(
-                        (_, failure) -> failure != null && failure.getCause() instanceof Refusal)
-                .join();
+        return reply.isCompletedExceptionally() && reply.exceptionNow() instanceof Refusal;
     }
 }

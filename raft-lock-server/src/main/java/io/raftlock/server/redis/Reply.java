@@ -16,91 +16,52 @@ sealed interface Reply {
     /** Closes the connection in place of a reply. */
     Reply HANG_UP = new Several(List.of());
 
-    /** Appends the reply in version 2 or 3 of the protocol. */
-    void write(ByteBuf out, int version);
+    record Status(String line) implements Reply {}
 
-    record Status(String line) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, '+', oneLine(line));
-        }
-    }
+    record Failure(String line) implements Reply {}
 
-    record Failure(String line) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, '-', oneLine(line));
-        }
-    }
+    record Int(long value) implements Reply {}
 
-    record Int(long value) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, ':', Long.toString(value));
-        }
-    }
+    record Bulk(String value) implements Reply {}
 
-    record Bulk(String value) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, '$', value.length() + "\r\n" + value);
-        }
-    }
+    record Nil() implements Reply {}
 
-    record Nil() implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            if (version == 2) {
-                writeLine(out, '$', "-1");
-            } else {
-                writeLine(out, '_', "");
-            }
-        }
-    }
+    record Array(List<Reply> elements) implements Reply {}
 
-    record Array(List<Reply> elements) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, '*', Integer.toString(elements.size()));
-            elements.forEach(element -> element.write(out, version));
-        }
-    }
-
-    record NilArray() implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, version == 2 ? '*' : '_', version == 2 ? "-1" : "");
-        }
-    }
+    record NilArray() implements Reply {}
 
     /** A message to a subscriber. */
-    record Push(List<Reply> elements) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            writeLine(out, version == 2 ? '*' : '>', Integer.toString(elements.size()));
-            elements.forEach(element -> element.write(out, version));
-        }
-    }
+    record Push(List<Reply> elements) implements Reply {}
 
     /** Several replies to one command. */
-    record Several(List<Reply> replies) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            replies.forEach(reply -> reply.write(out, version));
+    record Several(List<Reply> replies) implements Reply {}
+
+    /** A map, as alternating keys and values. */
+    record Pairs(List<Reply> elements) implements Reply {}
+
+    /** Appends a reply in version 2 or 3 of the protocol. */
+    static void write(ByteBuf out, int version, Reply reply) {
+        switch (reply) {
+            case Status(String line) -> writeLine(out, '+', oneLine(line));
+            case Failure(String line) -> writeLine(out, '-', oneLine(line));
+            case Int(long value) -> writeLine(out, ':', Long.toString(value));
+            case Bulk(String value) -> writeLine(out, '$', value.length() + "\r\n" + value);
+            case Nil _, NilArray _ when version != 2 -> writeLine(out, '_', "");
+            case Nil _ -> writeLine(out, '$', "-1");
+            case NilArray _ -> writeLine(out, '*', "-1");
+            case Array(List<Reply> elements) -> writeAggregate(out, version, '*', elements);
+            case Push(List<Reply> elements) -> writeAggregate(out, version, '>', elements);
+            case Pairs(List<Reply> elements) -> writeAggregate(out, version, '%', elements);
+            case Several(List<Reply> replies) -> replies.forEach(each -> write(out, version, each));
         }
     }
 
-    /** A map, as alternating keys and values. */
-    record Pairs(List<Reply> elements) implements Reply {
-        @Override
-        public void write(ByteBuf out, int version) {
-            if (version == 2) {
-                new Array(elements).write(out, version);
-            } else {
-                writeLine(out, '%', Integer.toString(elements.size() / 2));
-                elements.forEach(element -> element.write(out, version));
-            }
-        }
+    /** Version 2 has only arrays. A map of version 3 counts its pairs. */
+    private static void writeAggregate(
+            ByteBuf out, int version, char resp3Type, List<Reply> elements) {
+        char type = version == 2 ? '*' : resp3Type;
+        writeLine(out, type, Integer.toString(type == '%' ? elements.size() / 2 : elements.size()));
+        elements.forEach(element -> write(out, version, element));
     }
 
     private static String oneLine(String text) {

@@ -5,8 +5,6 @@ package io.raftlock.server.redis;
  * outcome, so the connection is closed.
  */
 final class UnknownOutcome extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     UnknownOutcome() {
         super("the leader did not report whether a command took effect", null, false, false);
     }

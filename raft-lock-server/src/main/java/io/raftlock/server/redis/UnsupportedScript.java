@@ -2,8 +2,6 @@ package io.raftlock.server.redis;
 
 /** Signals that a script is outside the subset of Lua that the port understands. */
 final class UnsupportedScript extends Refusal {
-    private static final long serialVersionUID = 1;
-
     /**
      * Creates a refusal.
      *
