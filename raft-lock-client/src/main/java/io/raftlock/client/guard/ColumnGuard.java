@@ -92,9 +92,9 @@ public final class ColumnGuard {
      */
     public void raiseFenceOrThrow(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        RowKey row = resolve(connection, token, key);
-        if (!raiseFenceOf(connection, token, row)) {
-            throw new NoSuchRowException(fenceColumn.table(), row);
+        Row row = new Row(connection, token, key);
+        if (!row.raiseFence()) {
+            throw new NoSuchRowException(fenceColumn.table(), row.key);
         }
     }
 
@@ -116,99 +116,7 @@ public final class ColumnGuard {
      */
     public boolean raiseFence(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        return raiseFenceOf(connection, token, resolve(connection, token, key));
-    }
-
-    private RowKey resolve(Connection connection, FencingToken token, Object key)
-            throws SQLException {
-        RowKey row = fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), key);
-        // Most calls need no locking read, so a database that rejects it would fail only later.
-        if (Product.of(connection) == Product.OTHER) {
-            String product = connection.getMetaData().getDatabaseProductName();
-            if (!acceptedProducts.contains(product)) {
-                OptionalLong _ = fenceColumn.read(waitFor(connection, token, row), row);
-                acceptedProducts.add(product);
-            }
-        }
-        return row;
-    }
-
-    private RowWait waitFor(Connection connection, FencingToken token, RowKey key) {
-        return new RowWait(connection, token, fenceColumn.table() + " " + key);
-    }
-
-    private boolean raiseFenceOf(Connection connection, FencingToken token, RowKey key)
-            throws SQLException {
-        if (raise(connection, token, key)) {
-            return true;
-        }
-        OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
-        if (fence.isPresent() && fence.getAsLong() < token.value()) {
-            // The row was inserted between the two statements.
-            if (raise(connection, token, key)) {
-                return true;
-            }
-            fence = readFenceOrThrowIfStale(connection, token, key);
-        }
-        if (!fenceEquals(fence, token)) {
-            return false;
-        }
-        requireFenceInSnapshot(connection, token, key);
-        return true;
-    }
-
-    /**
-     * Raises the fence if it is below the token, and returns whether the row changed. The statement
-     * matches only a row that it changes, so the count is the same whether the driver reports
-     * matched or changed rows.
-     */
-    private boolean raise(Connection connection, FencingToken token, RowKey key)
-            throws SQLException {
-        String statement =
-                "UPDATE %1$s SET %2$s = ? WHERE %3$s AND (%2$s IS NULL OR %2$s < ?)"
-                        .formatted(
-                                fenceColumn.table().quoted(connection),
-                                fenceColumn.column().quoted(connection),
-                                fenceColumn.keyColumns().condition(connection));
-        return waitFor(connection, token, key)
-                .run(
-                        statement,
-                        raise -> {
-                            raise.setLong(1, token.value());
-                            int next = key.bind(raise, 2);
-                            raise.setLong(next, token.value());
-                            return countRows(raise) > 0;
-                        });
-    }
-
-    private static int countRows(PreparedStatement update) throws SQLException {
-        int count = update.executeUpdate();
-        if (count < 0) {
-            throw new SQLException(
-                    "a ColumnGuard needs update counts, but the database reported none: roll back, and in SQL Server, SET NOCOUNT OFF");
-        }
-        return count;
-    }
-
-    /**
-     * Checks that the transaction's snapshot includes the raised fence. In MySQL's REPEATABLE READ,
-     * a transaction sees the current version of a row only if it has changed the row itself. If
-     * another connection raised the fence to the same token, the snapshot may predate that update,
-     * and miss the last write of an earlier holder.
-     */
-    private void requireFenceInSnapshot(Connection connection, FencingToken token, RowKey key)
-            throws SQLException {
-        if (!connection.getAutoCommit()
-                && !fenceEquals(fenceColumn.readSnapshot(connection, key), token)) {
-            throw new SQLTransactionRollbackException(
-                    "the row \"%s %s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
-                            .formatted(fenceColumn.table(), key),
-                    Sql.SERIALIZATION_FAILURE);
-        }
-    }
-
-    private static boolean fenceEquals(OptionalLong fence, FencingToken token) {
-        return fence.equals(OptionalLong.of(token.value()));
+        return new Row(connection, token, key).raiseFence();
     }
 
     /**
@@ -224,9 +132,9 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        RowKey row = resolve(connection, token, key);
-        if (!updateRow(connection, token, row, assignments, values)) {
-            throw new NoSuchRowException(fenceColumn.table(), row);
+        Row row = new Row(connection, token, key);
+        if (!row.update(assignments, values)) {
+            throw new NoSuchRowException(fenceColumn.table(), row.key);
         }
     }
 
@@ -251,99 +159,177 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        return updateRow(connection, token, resolve(connection, token, key), assignments, values);
-    }
-
-    private boolean updateRow(
-            Connection connection,
-            FencingToken token,
-            RowKey key,
-            String assignments,
-            @Nullable Object[] values)
-            throws SQLException {
-        if (write(connection, token, key, assignments, values) > 0) {
-            return true;
-        }
-        if (readFenceOrThrowIfStale(connection, token, key).isEmpty()) {
-            return false;
-        }
-        // The row may have been inserted between the update and the read.
-        if (write(connection, token, key, assignments, values) > 0) {
-            return true;
-        }
-        OptionalLong fence = readFenceOrThrowIfStale(connection, token, key);
-        // With the driver option useAffectedRows, MySQL does not count an unchanged row.
-        if (fence.isPresent()
-                && !(fenceEquals(fence, token) && Product.of(connection).isMySqlFamily())) {
-            throw new SQLException(
-                    "the row \"%s %s\" exists, but the update skipped it: check the table's triggers and row security policies"
-                            .formatted(fenceColumn.table(), key));
-        }
-        return fence.isPresent();
-    }
-
-    /** Returns the highest token that the row has seen, if there is such a row. */
-    private OptionalLong readFenceOrThrowIfStale(
-            Connection connection, FencingToken token, RowKey key) throws SQLException {
-        RowWait wait = waitFor(connection, token, key);
-        OptionalLong highest = fenceColumn.read(wait, key);
-        if (highest.isPresent() && highest.getAsLong() > token.value()) {
-            throw new StaleTokenException(wait.resource(), token, highest.getAsLong());
-        }
-        return highest;
-    }
-
-    private int write(
-            Connection connection,
-            FencingToken token,
-            RowKey key,
-            String assignments,
-            @Nullable Object[] values)
-            throws SQLException {
-        // The line break keeps a trailing comment in the assignments from hiding the condition.
-        String statement =
-                "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
-                        .formatted(
-                                fenceColumn.table().quoted(connection),
-                                fenceColumn.column().quoted(connection),
-                                assignments,
-                                fenceColumn.keyColumns().condition(connection));
-        return waitFor(connection, token, key)
-                .run(
-                        statement,
-                        update -> {
-                            int index = 1;
-                            update.setLong(index++, token.value());
-                            for (Object value : values) {
-                                update.setObject(index++, value);
-                            }
-                            index = key.bind(update, index);
-                            update.setLong(index, token.value());
-                            if (Product.of(connection).isMySqlFamily()) {
-                                requireNoSurplusValues(update, index, assignments, values.length);
-                            }
-                            return countRows(update);
-                        });
-    }
-
-    /**
-     * Throws if there are more values than the assignments have placeholders. MariaDB's driver
-     * ignores surplus parameters, so a surplus value would be bound in place of the row's key.
-     */
-    private static void requireNoSurplusValues(
-            PreparedStatement update, int boundCount, String assignments, int valueCount)
-            throws SQLException {
-        int surplus = boundCount - update.getParameterMetaData().getParameterCount();
-        if (surplus > 0) {
-            throw new SQLException(
-                    "the assignments \"%s\" take %d values, not %d: pass one value for each ?"
-                            .formatted(assignments, valueCount - surplus, valueCount),
-                    WRONG_PARAMETER_COUNT);
-        }
+        return new Row(connection, token, key).update(assignments, values);
     }
 
     @Override
     public String toString() {
         return "ColumnGuard[%s.%s]".formatted(fenceColumn.table(), fenceColumn.column());
+    }
+
+    /** One row, as one holder uses it on one connection. */
+    private final class Row {
+        private final Connection connection;
+        private final FencingToken token;
+        private final RowKey key;
+        private final RowWait wait;
+
+        Row(Connection connection, FencingToken token, Object callerKey) throws SQLException {
+            this.connection = connection;
+            this.token = token;
+            key = fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), callerKey);
+            wait = new RowWait(connection, token, fenceColumn.table() + " " + key);
+            // Most calls need no locking read, so a database that rejects it would fail only later.
+            if (Product.of(connection) == Product.OTHER) {
+                String product = connection.getMetaData().getDatabaseProductName();
+                if (!acceptedProducts.contains(product)) {
+                    OptionalLong _ = fenceColumn.read(wait, key);
+                    acceptedProducts.add(product);
+                }
+            }
+        }
+
+        boolean raiseFence() throws SQLException {
+            if (raise()) {
+                return true;
+            }
+            OptionalLong fence = readFenceOrThrowIfStale();
+            if (fence.isPresent() && fence.getAsLong() < token.value()) {
+                // The row was inserted between the two statements.
+                if (raise()) {
+                    return true;
+                }
+                fence = readFenceOrThrowIfStale();
+            }
+            if (!equalsToken(fence)) {
+                return false;
+            }
+            requireFenceInSnapshot();
+            return true;
+        }
+
+        /**
+         * Raises the fence if it is below the token, and returns whether the row changed. The
+         * statement matches only a row that it changes, so the count is the same whether the driver
+         * reports matched or changed rows.
+         */
+        private boolean raise() throws SQLException {
+            String statement =
+                    "UPDATE %1$s SET %2$s = ? WHERE %3$s AND (%2$s IS NULL OR %2$s < ?)"
+                            .formatted(
+                                    fenceColumn.table().quoted(connection),
+                                    fenceColumn.column().quoted(connection),
+                                    fenceColumn.keyColumns().condition(connection));
+            return wait.run(
+                    statement,
+                    raise -> {
+                        raise.setLong(1, token.value());
+                        int next = key.bind(raise, 2);
+                        raise.setLong(next, token.value());
+                        return countRows(raise) > 0;
+                    });
+        }
+
+        private static int countRows(PreparedStatement update) throws SQLException {
+            int count = update.executeUpdate();
+            if (count < 0) {
+                throw new SQLException(
+                        "a ColumnGuard needs update counts, but the database reported none: roll back, and in SQL Server, SET NOCOUNT OFF");
+            }
+            return count;
+        }
+
+        /**
+         * Checks that the transaction's snapshot includes the raised fence. In MySQL's REPEATABLE
+         * READ, a transaction sees the current version of a row only if it has changed the row
+         * itself. If another connection raised the fence to the same token, the snapshot may
+         * predate that update, and miss the last write of an earlier holder.
+         */
+        private void requireFenceInSnapshot() throws SQLException {
+            if (!connection.getAutoCommit()
+                    && !equalsToken(fenceColumn.readSnapshot(connection, key))) {
+                throw new SQLTransactionRollbackException(
+                        "the row \"%s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
+                                .formatted(wait.resource()),
+                        Sql.SERIALIZATION_FAILURE);
+            }
+        }
+
+        private boolean equalsToken(OptionalLong fence) {
+            return fence.equals(OptionalLong.of(token.value()));
+        }
+
+        boolean update(String assignments, @Nullable Object[] values) throws SQLException {
+            if (write(assignments, values) > 0) {
+                return true;
+            }
+            if (readFenceOrThrowIfStale().isEmpty()) {
+                return false;
+            }
+            // The row may have been inserted between the update and the read.
+            if (write(assignments, values) > 0) {
+                return true;
+            }
+            OptionalLong fence = readFenceOrThrowIfStale();
+            // With the driver option useAffectedRows, MySQL does not count an unchanged row.
+            if (fence.isPresent()
+                    && !(equalsToken(fence) && Product.of(connection).isMySqlFamily())) {
+                throw new SQLException(
+                        "the row \"%s\" exists, but the update skipped it: check the table's triggers and row security policies"
+                                .formatted(wait.resource()));
+            }
+            return fence.isPresent();
+        }
+
+        /** Returns the highest token that the row has seen, if there is such a row. */
+        private OptionalLong readFenceOrThrowIfStale() throws SQLException {
+            OptionalLong highest = fenceColumn.read(wait, key);
+            if (highest.isPresent() && highest.getAsLong() > token.value()) {
+                throw new StaleTokenException(wait.resource(), token, highest.getAsLong());
+            }
+            return highest;
+        }
+
+        private int write(String assignments, @Nullable Object[] values) throws SQLException {
+            // The line break keeps a trailing comment in the assignments from hiding the condition.
+            String statement =
+                    "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
+                            .formatted(
+                                    fenceColumn.table().quoted(connection),
+                                    fenceColumn.column().quoted(connection),
+                                    assignments,
+                                    fenceColumn.keyColumns().condition(connection));
+            return wait.run(
+                    statement,
+                    update -> {
+                        int index = 1;
+                        update.setLong(index++, token.value());
+                        for (Object value : values) {
+                            update.setObject(index++, value);
+                        }
+                        index = key.bind(update, index);
+                        update.setLong(index, token.value());
+                        if (Product.of(connection).isMySqlFamily()) {
+                            requireNoSurplusValues(update, index, assignments, values.length);
+                        }
+                        return countRows(update);
+                    });
+        }
+
+        /**
+         * Throws if there are more values than the assignments have placeholders. MariaDB's driver
+         * ignores surplus parameters, so a surplus value would be bound in place of the row's key.
+         */
+        private static void requireNoSurplusValues(
+                PreparedStatement update, int boundCount, String assignments, int valueCount)
+                throws SQLException {
+            int surplus = boundCount - update.getParameterMetaData().getParameterCount();
+            if (surplus > 0) {
+                throw new SQLException(
+                        "the assignments \"%s\" take %d values, not %d: pass one value for each ?"
+                                .formatted(assignments, valueCount - surplus, valueCount),
+                        WRONG_PARAMETER_COUNT);
+            }
+        }
     }
 }
