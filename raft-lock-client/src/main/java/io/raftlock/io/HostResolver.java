@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,7 +37,7 @@ public final class HostResolver {
     private final Map<String, List<InetAddress>> lastKnown = new HashMap<>();
 
     /** In the order of the attempts. */
-    private final Map<InetAddress, Long> lastAttemptNanos = new LinkedHashMap<>();
+    private final SequencedMap<InetAddress, Long> lastAttemptNanos = new LinkedHashMap<>();
 
     public HostResolver(NameLookups lookups, LongSupplier nanoTime) {
         this.lookups = lookups;
@@ -59,8 +60,7 @@ public final class HostResolver {
 
     /** Records a connection attempt, so that the other addresses are tried first if it fails. */
     public synchronized void recordAttempt(InetAddress address) {
-        lastAttemptNanos.remove(address);
-        lastAttemptNanos.put(address, nanoTime.getAsLong());
+        lastAttemptNanos.putLast(address, nanoTime.getAsLong());
     }
 
     /** Remembers what was found, and returns the known addresses, least recently tried first. */

@@ -1,7 +1,7 @@
 package io.raftlock.protocol;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /**
  * Page sizes and caps on which correctness must not depend. The simulation tests check this by
@@ -33,10 +33,8 @@ public record InternalLimits(
 
     /** Splits request numbers into pages, one for each keep-alive. There is at least one page. */
     public List<List<Long>> pages(List<Long> numbers) {
-        List<List<Long>> pages = new ArrayList<>();
-        for (int start = 0; start == 0 || start < numbers.size(); start += waitsPerKeepAlive) {
-            pages.add(numbers.subList(start, Math.min(numbers.size(), start + waitsPerKeepAlive)));
-        }
-        return pages;
+        return numbers.isEmpty()
+                ? List.of(List.of())
+                : numbers.stream().gather(Gatherers.windowFixed(waitsPerKeepAlive)).toList();
     }
 }

@@ -11,15 +11,12 @@ public final class OneLine {
      */
     public static String of(String text) {
         StringBuilder line = new StringBuilder(text.length());
-        int index = 0;
-        while (index < text.length()) {
-            int codePoint = text.codePointAt(index);
+        for (int codePoint : text.codePoints().toArray()) {
             if (isPrintable(codePoint)) {
                 line.appendCodePoint(codePoint);
             } else {
                 line.append("\\u{").append(Integer.toHexString(codePoint)).append('}');
             }
-            index += Character.charCount(codePoint);
         }
         return line.toString();
     }

@@ -72,8 +72,7 @@ final class TransactCodec {
     }
 
     static void writeResult(ByteBuf out, KeyResult result) {
-        boolean hasCreatedKey = result.hasTaken();
-        out.writeLong(result.trueTests()).writeBoolean(hasCreatedKey);
+        out.writeLong(result.trueTests()).writeBoolean(result.hasTaken());
         WIRE.writeList(out, result.keys(), TransactCodec::writeKey);
     }
 

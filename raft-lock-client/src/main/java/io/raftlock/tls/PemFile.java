@@ -15,7 +15,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -39,18 +38,17 @@ public record PemFile(Path path) {
 
     /** Returns all certificates, in file order. */
     public List<X509Certificate> certificates() {
-        List<X509Certificate> certificates = new ArrayList<>();
-        Matcher blocks = BLOCK.matcher(text());
-        while (blocks.find()) {
-            if (blocks.group(1).endsWith("CERTIFICATE")) {
-                certificates.add(certificate(decodeBase64(blocks.group(2))));
-            }
-        }
+        List<X509Certificate> certificates =
+                BLOCK.matcher(text())
+                        .results()
+                        .filter(block -> block.group(1).endsWith("CERTIFICATE"))
+                        .map(block -> certificate(decodeBase64(block.group(2))))
+                        .toList();
         if (certificates.isEmpty()) {
             throw invalidFile(
                     "has no certificate, expected one in PEM (-----BEGIN CERTIFICATE-----)");
         }
-        return List.copyOf(certificates);
+        return certificates;
     }
 
     private X509Certificate certificate(byte[] der) {

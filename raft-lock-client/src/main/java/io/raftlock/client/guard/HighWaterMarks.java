@@ -133,14 +133,11 @@ public final class HighWaterMarks {
     private synchronized void unpin(Mark mark, boolean wasAccepted) {
         mark.pinCount--;
         if (wasAccepted) {
-            retainedMarks.remove(mark);
-            retainedMarks.add(mark);
+            retainedMarks.addLast(mark);
         }
         forgetIfUnused(mark);
         if (retainedMarks.size() > limit) {
-            Mark oldest = retainedMarks.getFirst();
-            retainedMarks.remove(oldest);
-            forgetIfUnused(oldest);
+            forgetIfUnused(retainedMarks.removeFirst());
         }
     }
 

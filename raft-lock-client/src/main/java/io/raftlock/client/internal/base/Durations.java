@@ -34,7 +34,7 @@ public final class Durations {
      */
     public static Duration requirePositive(Duration duration, String name) {
         Objects.requireNonNull(duration, name);
-        if (duration.isZero() || duration.isNegative()) {
+        if (!duration.isPositive()) {
             throw new IllegalArgumentException(
                     "%s must be positive, but was %s".formatted(name, seconds(duration)));
         }
@@ -48,7 +48,7 @@ public final class Durations {
      * @throws IllegalArgumentException if the time is zero, negative, or more than ten years
      */
     public static long holdMillis(String name, Duration duration) {
-        if (duration.isZero() || duration.isNegative() || duration.compareTo(MAX_HOLD_TIME) > 0) {
+        if (!duration.isPositive() || duration.compareTo(MAX_HOLD_TIME) > 0) {
             throw new IllegalArgumentException(
                     "%s must be positive and at most ten years, but was %s"
                             .formatted(name, seconds(duration)));
@@ -61,13 +61,7 @@ public final class Durations {
      * milliseconds, rounding up.
      */
     public static long lifetimeMillis(Duration lifetime) {
-        Objects.requireNonNull(lifetime, "lifetime");
-        if (lifetime.isZero() || lifetime.isNegative() || lifetime.compareTo(MAX_HOLD_TIME) > 0) {
-            throw new IllegalArgumentException(
-                    "a lifetime must be positive and at most ten years, but was "
-                            + seconds(lifetime));
-        }
-        return holdMillis("a lifetime", lifetime);
+        return holdMillis("a lifetime", Objects.requireNonNull(lifetime, "lifetime"));
     }
 
     /** Checks that a {@code cacheFor} duration is from zero to ten years, and returns it. */

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.WeakHashMap;
 
 /**
@@ -23,39 +24,34 @@ final class OwedUnlocks {
      */
     private static final int MAX_LOCKS_PER_THREAD = 1_000;
 
-    private final Map<Thread, LostHolds> lostHoldsByThread = new WeakHashMap<>();
+    private final Map<Thread, SequencedMap<LockKey, LostHold>> lostHoldsByThread =
+            new WeakHashMap<>();
 
     private record LostHold(long unlockCount, LossReason reason) {}
-
-    private static final class LostHolds extends LinkedHashMap<LockKey, LostHold> {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<LockKey, LostHold> eldest) {
-            return size() > MAX_LOCKS_PER_THREAD;
-        }
-    }
 
     /**
      * Adds unlocks that the calling thread owes for a lock. The reason replaces any earlier one.
      */
     synchronized void add(LockKey lock, int unlockCount, LossReason reason) {
         if (unlockCount > 0) {
-            LostHolds lostHolds =
+            SequencedMap<LockKey, LostHold> lostHolds =
                     lostHoldsByThread.computeIfAbsent(
-                            Thread.currentThread(), thread -> new LostHolds());
+                            Thread.currentThread(), thread -> new LinkedHashMap<>());
             LostHold previous = lostHolds.remove(lock);
             lostHolds.put(
                     lock,
                     new LostHold(
                             previous == null ? unlockCount : previous.unlockCount + unlockCount,
                             reason));
+            if (lostHolds.size() > MAX_LOCKS_PER_THREAD) {
+                lostHolds.pollFirstEntry();
+            }
         }
     }
 
     /** Returns why the calling thread lost the lock, or null if it owes no unlock for it. */
     synchronized @Nullable LossReason reason(LockKey lock) {
-        LostHolds lostHolds = lostHoldsByThread.get(Thread.currentThread());
+        Map<LockKey, LostHold> lostHolds = lostHoldsByThread.get(Thread.currentThread());
         LostHold lostHold = lostHolds == null ? null : lostHolds.get(lock);
         return lostHold == null ? null : lostHold.reason;
     }
@@ -65,7 +61,7 @@ final class OwedUnlocks {
      * owed.
      */
     synchronized @Nullable LossReason countUnlock(LockKey lock) {
-        LostHolds lostHolds = lostHoldsByThread.get(Thread.currentThread());
+        Map<LockKey, LostHold> lostHolds = lostHoldsByThread.get(Thread.currentThread());
         LostHold lostHold = lostHolds == null ? null : lostHolds.get(lock);
         if (lostHolds == null || lostHold == null) {
             return null;
