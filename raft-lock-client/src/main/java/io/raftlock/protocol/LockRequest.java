@@ -35,8 +35,7 @@ public record LockRequest(
 
     /** Returns the names of all requested locks. */
     public List<LockName> names() {
-        boolean isSingleLock = !isSet();
-        if (isSingleLock) {
+        if (!isSet()) {
             return List.of(name);
         }
         List<LockName> names = new ArrayList<>(terms.others().size() + 1);
@@ -48,6 +47,10 @@ public record LockRequest(
     /** Whether this requests a lock set rather than a single lock. */
     public boolean isSet() {
         return !terms.others().isEmpty();
+    }
+
+    public boolean isSingleMutex() {
+        return mode.equals(LockMode.MUTEX) && !isSet();
     }
 
     /** Returns a copy marked as untimed: its owner blocks until it has the lock. */
@@ -93,8 +96,7 @@ public record LockRequest(
      * Whether this request has none of the options of {@link Request.Kind#ACQUIRE_WITH_OPTIONS}.
      */
     boolean isPlain() {
-        boolean isSingleMutex = mode.equals(LockMode.MUTEX) && !isSet();
-        return isSingleMutex && terms.minHoldMillis() == 0;
+        return isSingleMutex() && terms.minHoldMillis() == 0;
     }
 
     /** Whether the acquire may be {@linkplain ExtraTerm#EARLY_HAND_OVER marked}. */

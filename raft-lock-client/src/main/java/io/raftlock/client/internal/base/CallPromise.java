@@ -3,6 +3,7 @@ package io.raftlock.client.internal.base;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  */
 public final class CallPromise<T> {
     private final AtomicReference<@Nullable Object> outcome = new AtomicReference<>();
-    private final Runnable wakeCaller;
+    private final Consumer<CallPromise<T>> wakeCaller;
 
     /** Runs once the promise is settled. Set before the promise is shared with other threads. */
     private Runnable afterSettling = () -> {};
@@ -29,7 +30,7 @@ public final class CallPromise<T> {
         GIVEN_UP
     }
 
-    private CallPromise(Runnable wakeCaller) {
+    private CallPromise(Consumer<CallPromise<T>> wakeCaller) {
         this.wakeCaller = wakeCaller;
     }
 
@@ -37,7 +38,7 @@ public final class CallPromise<T> {
     public static <T> CallPromise<T> forThisThread(Loop loop) {
         Thread waiter = Thread.currentThread();
         return new CallPromise<>(
-                () -> {
+                _ -> {
                     if (Thread.currentThread() != waiter) {
                         loop.unpark(waiter);
                     }
@@ -47,9 +48,9 @@ public final class CallPromise<T> {
     /**
      * Creates a promise for a caller that does not block.
      *
-     * @param wakeCaller runs on the thread that settles the promise, and must not block
+     * @param wakeCaller gets the promise on the thread that settles it, and must not block
      */
-    public static <T> CallPromise<T> withCallback(Runnable wakeCaller) {
+    public static <T> CallPromise<T> withCallback(Consumer<CallPromise<T>> wakeCaller) {
         return new CallPromise<>(wakeCaller);
     }
 
@@ -81,7 +82,7 @@ public final class CallPromise<T> {
     /** Wakes the caller again, in case an error cut the first attempt short. */
     void wakeAgain() {
         if (outcome.get() != GivenUp.GIVEN_UP) {
-            wakeCaller.run();
+            wakeCaller.accept(this);
         }
     }
 
@@ -96,7 +97,7 @@ public final class CallPromise<T> {
     private boolean settle(Object result) {
         boolean isFirst = outcome.compareAndSet(null, result);
         if (isFirst) {
-            wakeCaller.run();
+            wakeCaller.accept(this);
             afterSettling.run();
         }
         return isFirst;

@@ -75,7 +75,7 @@ public final class AsyncAcquires {
         private final AcquireFuture<T> future;
         private final Function<Optional<LockGrant>, T> toResult;
         private final CallPromise<Optional<Hold>> promise =
-                CallPromise.withCallback(this::onSettled);
+                CallPromise.withCallback(_ -> onSettled());
         private final AtomicBoolean isCompleted = new AtomicBoolean();
 
         /**

@@ -41,7 +41,7 @@ public final class BlockingAcquires {
             // returns the hold to its detached state.
             submitter.cancel(call);
         }
-        return hold.map(HeldGrant.factory(holds));
+        return hold.map(taken -> new HeldGrant(taken, holds));
     }
 
     /** Waits for the lock regardless of interrupts. */

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 
 /** The {@link LockGrant} through which an application uses a hold. */
 public final class HeldGrant implements LockGrant, ThreadBound {
@@ -43,10 +42,6 @@ public final class HeldGrant implements LockGrant, ThreadBound {
         this.hold = hold;
         this.calls = calls;
         hold.setHolder(holder);
-    }
-
-    public static Function<Hold, LockGrant> factory(HoldCalls calls) {
-        return hold -> new HeldGrant(hold, calls);
     }
 
     @Override
@@ -145,15 +140,7 @@ public final class HeldGrant implements LockGrant, ThreadBound {
         if (earlierRelease != null) {
             return earlierRelease.copy();
         }
-        calls.releaseAsync(hold)
-                .whenComplete(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                result.complete(null);
-                            } else {
-                                result.completeExceptionally(failure);
-                            }
-                        });
+        calls.releaseAsync(hold, result);
         return result.copy();
     }
 
@@ -191,7 +178,7 @@ public final class HeldGrant implements LockGrant, ThreadBound {
      * is told that it was lost.
      */
     void discard() {
-        calls.releaseAsync(hold);
+        calls.releaseAsync(hold, new CompletableFuture<>());
     }
 
     @Override

@@ -17,8 +17,6 @@ import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.ReleaseCall;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -126,21 +124,27 @@ public final class HoldCalls {
         Hold _ = promise.get();
     }
 
-    CompletableFuture<Void> releaseAsync(Hold hold) {
+    /** Releases the hold, and completes the future with the result on the callback executor. */
+    void releaseAsync(Hold hold, CompletableFuture<Void> future) {
         try {
-            return startRelease(hold);
+            CallPromise<Hold> promise =
+                    CallPromise.withCallback(
+                            settled -> callbacks.run(() -> complete(future, settled)));
+            if (markReleased(hold, promise) && !tryKeepCached(hold, promise)) {
+                send(new ReleaseCall(hold, promise, null));
+            }
         } catch (OutOfMemoryError outOfMemory) {
             throw abandonSession(outOfMemory);
         }
     }
 
-    private CompletableFuture<Void> startRelease(Hold hold) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
-        Release release = new Release(future);
-        if (markReleased(hold, release.promise) && !tryKeepCached(hold, release.promise)) {
-            send(new ReleaseCall(hold, release.promise, null));
+    private static void complete(CompletableFuture<Void> future, CallPromise<Hold> promise) {
+        try {
+            Hold _ = promise.get();
+            future.complete(null);
+        } catch (RuntimeException failure) {
+            future.completeExceptionally(failure);
         }
-        return future;
     }
 
     /**
@@ -189,8 +193,8 @@ public final class HoldCalls {
             watchedHolds.remove(hold);
             return true;
         }
-        LossReason reason = hold.lossReason();
-        promise.fail(() -> alreadyEndedException(hold, reason));
+        LossReason reason = hold.endReason();
+        promise.fail(() -> hold.lostException(reason));
         return false;
     }
 
@@ -213,33 +217,6 @@ public final class HoldCalls {
             call.begin(loop, call.promise(), step);
         } catch (RejectedExecutionException closed) {
             call.lost(LossReason.CLIENT_CLOSED);
-        }
-    }
-
-    private static RuntimeException alreadyEndedException(Hold hold, @Nullable LossReason reason) {
-        return hold.lostException(reason == null ? LossReason.NO_LONGER_HELD : reason);
-    }
-
-    /** An asynchronous release, whose result completes a future on the callback executor. */
-    private final class Release {
-        private final CompletableFuture<Void> future;
-        private final CallPromise<Hold> promise = CallPromise.withCallback(this::onSettled);
-
-        Release(CompletableFuture<Void> future) {
-            this.future = future;
-        }
-
-        private void onSettled() {
-            callbacks.run(this::completeFuture);
-        }
-
-        private void completeFuture() {
-            try {
-                Hold _ = promise.get();
-                future.complete(null);
-            } catch (RuntimeException failure) {
-                future.completeExceptionally(failure);
-            }
         }
     }
 }

@@ -207,8 +207,7 @@ final class LocalHolds implements Lender {
         if (hold.setDeadline(loop.nanoTime() + nanos)) {
             call.promise().complete(hold);
         } else {
-            LossReason reason = hold.lossReason();
-            call.lost(reason == null ? LossReason.NO_LONGER_HELD : reason);
+            call.lost(hold.endReason());
         }
     }
 }

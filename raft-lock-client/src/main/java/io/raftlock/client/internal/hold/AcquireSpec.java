@@ -94,10 +94,7 @@ public record AcquireSpec(
 
     /** Whether this acquire may be served from the cache. A lock set never is. */
     public boolean isCacheable() {
-        return options.isCacheable()
-                && detached == null
-                && lock.mode().equals(LockMode.MUTEX)
-                && !lock.isSet();
+        return options.isCacheable() && detached == null && lock.isSingleMutex();
     }
 
     /**

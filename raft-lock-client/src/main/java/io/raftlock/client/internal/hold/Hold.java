@@ -173,7 +173,7 @@ public final class Hold {
 
     /** Whether this is a hold of a mutex and not of a lock set. */
     public boolean isSingleMutex() {
-        return lock.mode().equals(LockMode.MUTEX) && !lock.isSet();
+        return lock.isSingleMutex();
     }
 
     public LockMode mode() {
@@ -356,6 +356,11 @@ public final class Hold {
             return ended.lossReason;
         }
         return lender.isLeaseLive(now) ? null : lender.leaseEnd();
+    }
+
+    /** As {@link #lossReason}, for a caller that knows that the hold is over. */
+    public LossReason endReason() {
+        return Objects.requireNonNullElse(lossReason(), LossReason.NO_LONGER_HELD);
     }
 
     /** Whether its owner ended the hold before it was lost. */

@@ -91,22 +91,17 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public void await() throws InterruptedException {
-        while (!awaitInCurrentSession()) {
-            // Retry in a new session.
-        }
-    }
-
-    /** Waits for the latch to open. Returns false if the session expires first. */
-    private boolean awaitInCurrentSession() throws InterruptedException {
-        try {
-            gate.lockInterruptibly();
-            releaseGate();
-            return true;
-        } catch (SessionExpiredException lost) {
-            return false;
-        } catch (LockRefusedException refused) {
-            rethrowUnlessOpen(refused);
-            return true;
+        while (true) {
+            try {
+                gate.lockInterruptibly();
+                releaseGate();
+                return;
+            } catch (SessionExpiredException lost) {
+                // Retry in a new session.
+            } catch (LockRefusedException refused) {
+                rethrowUnlessOpen(refused);
+                return;
+            }
         }
     }
 

@@ -16,7 +16,6 @@ import io.raftlock.client.internal.calls.Calls;
 import io.raftlock.client.internal.calls.HeldGrant;
 import io.raftlock.client.internal.hold.AcquireSpec;
 import io.raftlock.client.internal.hold.Hold;
-import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
@@ -57,11 +56,6 @@ final class ClusterLock implements DistributedLock {
         this.calls = calls;
         this.threadOwners = threadOwners;
         this.ownerNumbers = ownerNumbers;
-    }
-
-    /** Returns a handle to another lock of the same client. */
-    ClusterLock newHandle(LockName name, LockMode mode) {
-        return new ClusterLock(new LockKey(name, mode), calls, threadOwners, ownerNumbers);
     }
 
     @Override
@@ -178,7 +172,7 @@ final class ClusterLock implements DistributedLock {
             return acquireTraced(
                             specForGrant(options),
                             spec -> calls.blocking().tryFor(spec, Durations.nanos(maxWait)))
-                    .map(HeldGrant.factory(calls.holds()));
+                    .map(hold -> new HeldGrant(hold, calls.holds()));
         } catch (InterruptedException interrupted) {
             throw Errors.interrupted(interrupted);
         }

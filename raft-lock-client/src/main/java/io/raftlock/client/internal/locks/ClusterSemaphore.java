@@ -25,10 +25,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param permits the <i>declared</i> number of permits, which the caller gave when it created this
  *     handle. A resize overrides it
- * @param lockFactory any lock of the same client, used only to create a lock handle for each
- *     requested number of permits
  */
-record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock lockFactory)
+record ClusterSemaphore(LockName lockName, int permits, Calls calls, Locks locks)
         implements DistributedSemaphore {
 
     /** Checks that the number of permits is within bounds. */
@@ -140,7 +138,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, ClusterLock
         if (requestedPermits < 1 || requestedPermits > LockMode.MAX_PERMITS) {
             throw Errors.impossiblePermits(lockName, permits, requestedPermits);
         }
-        return lockFactory.newHandle(lockName, LockMode.semaphore(requestedPermits, permits));
+        return locks.lock(lockName, LockMode.semaphore(requestedPermits, permits));
     }
 
     @Override

@@ -9,21 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.zip.CRC32;
 
-/**
- * A handle to a striped lock in the cluster.
- *
- * @param sibling any lock of the same client, used only to create the handles of the stripes
- */
-public record ClusterStripedLock(String name, int stripes, ClusterLock sibling)
-        implements StripedLock {
+/** A handle to a striped lock in the cluster. */
+public record ClusterStripedLock(String name, int stripes, Locks locks) implements StripedLock {
 
     @Override
     public DistributedLock get(String key) {
         Objects.requireNonNull(key, "key");
         CRC32 hash = new CRC32();
         hash.update(key.getBytes(StandardCharsets.UTF_8));
-        return sibling.newHandle(
-                new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
+        return locks.lock(new LockName(nameOf(name, hash.getValue() % stripes)), LockMode.MUTEX);
     }
 
     public static String nameOf(String name, long stripe) {

@@ -56,7 +56,8 @@ final class LeaderPoll implements LeaderElection.Observation {
      * @throws RejectedExecutionException if the client is closed
      */
     void schedulePoll(long delayNanos) {
-        DescribeCalls.DescribeCall<LockInfo> call = DescribeCalls.holder(name, new Query().promise);
+        DescribeCalls.DescribeCall<LockInfo> call =
+                DescribeCalls.holder(name, CallPromise.withCallback(this::onResult));
         // Register the call before the delay starts. If the client restarts, the timer is lost,
         // but the registered call fails, and its failure handler schedules the next poll.
         call.begin(loop, () -> loop.schedule(() -> poll(call), delayNanos));
@@ -71,17 +72,12 @@ final class LeaderPoll implements LeaderElection.Observation {
     }
 
     /** Receives the result of one poll. */
-    private final class Query {
-        private final CallPromise<Optional<LockInfo>> promise =
-                CallPromise.withCallback(this::onResult);
-
-        private void onResult() {
-            try {
-                reportIfChanged(promise.get());
-            } catch (RuntimeException failure) {
-                LOG.debug("could not ask for the leader of \"{}\"", name, failure);
-                scheduleNextPoll();
-            }
+    private void onResult(CallPromise<Optional<LockInfo>> promise) {
+        try {
+            reportIfChanged(promise.get());
+        } catch (RuntimeException failure) {
+            LOG.debug("could not ask for the leader of \"{}\"", name, failure);
+            scheduleNextPoll();
         }
     }
 

@@ -40,7 +40,7 @@ public final class Locks {
         return new ClusterLock(key, calls, threadOwners, ownerNumbers);
     }
 
-    private ClusterLock lock(LockName name, LockMode mode) {
+    ClusterLock lock(LockName name, LockMode mode) {
         return new ClusterLock(new LockKey(name, mode), calls, threadOwners, ownerNumbers);
     }
 
@@ -50,8 +50,7 @@ public final class Locks {
 
     public DistributedSemaphore semaphore(LockName name, int permits) {
         ClusterSemaphore.checkPermits(permits);
-        // The mutex is never acquired. It only creates the handles that acquire permits.
-        return new ClusterSemaphore(name, permits, calls, lock(name, LockMode.MUTEX));
+        return new ClusterSemaphore(name, permits, calls, this);
     }
 
     public DistributedLatch latch(LockName name, int count) {
@@ -60,7 +59,7 @@ public final class Locks {
     }
 
     public StripedLock striped(LockName name, int stripes) {
-        return new ClusterStripedLock(name.value(), stripes, lock(name, LockMode.MUTEX));
+        return new ClusterStripedLock(name.value(), stripes, this);
     }
 
     public LeaderElection election(LockName name) {

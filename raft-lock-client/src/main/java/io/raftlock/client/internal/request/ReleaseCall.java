@@ -36,11 +36,6 @@ public final class ReleaseCall extends NumberedRequest {
         this.reservation = reservation;
     }
 
-    /** Returns a release whose outcome is ignored, for a hold that the client itself gives up. */
-    public static ReleaseCall unawaited(Hold hold) {
-        return new ReleaseCall(hold, CallPromise.withCallback(() -> {}), null);
-    }
-
     /**
      * Returns a release whose caller does not wait for the response. The release may be delayed
      * briefly, so that it is sent together with the next acquire.

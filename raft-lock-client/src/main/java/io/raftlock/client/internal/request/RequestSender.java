@@ -141,14 +141,6 @@ public final class RequestSender {
         session = null;
     }
 
-    public boolean hasLeader() {
-        return link.hasLeader();
-    }
-
-    public boolean isClusterUnavailable() {
-        return link.isClusterUnavailable();
-    }
-
     public boolean isAttached() {
         return session != null;
     }

@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ public final class AsyncReleases {
     private final Semaphore slots = new Semaphore(MAX_OUTSTANDING);
 
     /** The releases that have not ended, oldest first. */
-    private final Set<Release> outstanding = new LinkedHashSet<>();
+    private final SequencedSet<Release> outstanding = new LinkedHashSet<>();
 
     private final Map<Long, List<Hold>> holdsByOwner = new HashMap<>();
 
@@ -103,7 +103,7 @@ public final class AsyncReleases {
 
     /** Whether a release up to the given sequence number is outstanding. */
     boolean isOutstanding(long sequence) {
-        return !isEmpty() && outstanding.iterator().next().sequence <= sequence;
+        return !isEmpty() && outstanding.getFirst().sequence <= sequence;
     }
 
     /**
@@ -196,7 +196,7 @@ public final class AsyncReleases {
         private boolean hasEnded;
 
         Release(Hold hold) {
-            call = ReleaseCall.async(hold, CallPromise.withCallback(() -> onReleaseEnded(this)));
+            call = ReleaseCall.async(hold, CallPromise.withCallback(_ -> onReleaseEnded(this)));
         }
     }
 }

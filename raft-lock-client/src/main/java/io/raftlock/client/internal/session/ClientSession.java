@@ -1,6 +1,7 @@
 package io.raftlock.client.internal.session;
 
 import io.raftlock.client.LossReason;
+import io.raftlock.client.internal.base.CallPromise;
 import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.bridge.ClientContext;
@@ -47,6 +48,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private final SupervisedLoop.Generation generation;
 
     private final InternalLimits limits;
+    private final LeaderLink link;
     private final RequestSender sender;
     private final Keeper keeper;
     private final SessionSecret secret;
@@ -107,6 +109,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         this.loop = context.loop();
         this.generation = context.loop().generation();
         this.limits = context.platform().limits();
+        this.link = link;
         this.sender = new RequestSender(loop, link, context.platform().random(), lastUsedNumber);
         this.secret = new SessionSecret(secrets.nextLong(), secrets.nextLong());
         this.keeper = keeper;
@@ -213,12 +216,12 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
 
     @Override
     public boolean hasLeader() {
-        return sender.hasLeader();
+        return link.hasLeader();
     }
 
     @Override
     public boolean isClusterUnavailable() {
-        return sender.isClusterUnavailable();
+        return link.isClusterUnavailable();
     }
 
     @Override
@@ -258,7 +261,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         if (holds.remove(call.hold().number()) == null && call.isDetach()) {
             // The hold has just ended, so a release may be under way, which a detach must not undo.
             call.lost(LossReason.NO_LONGER_HELD);
-            release(ReleaseCall.unawaited(call.hold()));
+            releaseUnawaited(call.hold());
             return;
         }
         call.hold().cancelTimer();
@@ -270,6 +273,11 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             sender.submitUrgent(call);
         }
         holds.provisional().settle(call.hold().number());
+    }
+
+    /** Releases a hold that the client itself gives up, and ignores the outcome. */
+    void releaseUnawaited(Hold hold) {
+        release(new ReleaseCall(hold, CallPromise.withCallback(_ -> {}), null));
     }
 
     public void extend(ExtendCall call) {
@@ -285,7 +293,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         if (hold.cached() != null && holds.evictAndGet(hold.number()) != hold) {
             // This hold on the cached lock has ended. If the request were sent, the cluster would
             // apply the new deadline to the lock's next holder in this client.
-            call.lost(Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD));
+            call.lost(hold.endReason());
             return;
         }
         call.begin(loop.nanoTime());
@@ -310,22 +318,8 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         }
     }
 
-    /** Whether any acquire is queued in the cluster. */
-    boolean hasQueuedAcquires() {
-        return acquires.hasQueuedAcquires();
-    }
-
-    /** Returns the request numbers whose status the next keep-alive polls. */
-    List<Long> nextNumbersToPoll() {
-        return acquires.nextNumbersToPoll();
-    }
-
-    /**
-     * Returns the request numbers of all acquires that wait in the cluster, and of the {@linkplain
-     * LapsedHolds holds that have expired locally} but may still exist there.
-     */
-    List<Long> allNumbersToPoll() {
-        return acquires.allNumbersToPoll();
+    SessionAcquires acquires() {
+        return acquires;
     }
 
     /** Returns the request numbers under which the uncached holds were acquired. */

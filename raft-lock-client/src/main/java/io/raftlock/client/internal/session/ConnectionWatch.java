@@ -94,7 +94,7 @@ final class ConnectionWatch {
     void probeForLeader(Consumer<DescribeCalls.DescribeCall<?>> sendQuery) {
         if (isServiceInterrupted && !isProbing && !isClosed) {
             isProbing = true;
-            sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(this::onProbeResponse)));
+            sendQuery.accept(DescribeCalls.ping(CallPromise.withCallback(_ -> onProbeResponse())));
         }
     }
 

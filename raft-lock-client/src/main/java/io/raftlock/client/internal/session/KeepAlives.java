@@ -82,7 +82,8 @@ final class KeepAlives {
     }
 
     private void schedule(ClientSession session) {
-        long delayNanos = session.hasQueuedAcquires() ? periodWhileQueuedNanos : periodNanos;
+        long delayNanos =
+                session.acquires().hasQueuedAcquires() ? periodWhileQueuedNanos : periodNanos;
         timer.cancel();
         dueNanos = loop.nanoTime() + delayNanos;
         timer =
@@ -101,7 +102,7 @@ final class KeepAlives {
     void send(ClientSession session) {
         sendKeepAlive(
                 session,
-                session.isAttached() ? session.nextNumbersToPoll() : List.of(),
+                session.isAttached() ? session.acquires().nextNumbersToPoll() : List.of(),
                 keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
     }
 
@@ -110,7 +111,7 @@ final class KeepAlives {
      * leader may have been lost with the previous connection.
      */
     void catchUp(ClientSession session) {
-        List<List<Long>> pages = session.limits().pages(session.allNumbersToPoll());
+        List<List<Long>> pages = session.limits().pages(session.acquires().allNumbersToPoll());
         sendKeepAlive(
                 session,
                 pages.get(0),
@@ -150,19 +151,13 @@ final class KeepAlives {
         link.send(
                 new Request.KeepAlive(id, numbers, session.isCaughtUp()),
                 (response, sentNanos) -> {
-                    onResponse(session, response, sentNanos);
                     if (response instanceof Response.KeptAlive keptAlive) {
+                        session.updates().onKeepAliveResponse(keptAlive, sentNanos);
                         onKeptAlive.accept(keptAlive);
+                    } else if (response instanceof Response.Refused refused
+                            && refused.code() == ErrorCode.SESSION_EXPIRED) {
+                        keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
                     }
                 });
-    }
-
-    private void onResponse(ClientSession session, Response response, long sentNanos) {
-        if (response instanceof Response.KeptAlive keptAlive) {
-            session.updates().onKeepAliveResponse(keptAlive, sentNanos);
-        } else if (response instanceof Response.Refused refused
-                && refused.code() == ErrorCode.SESSION_EXPIRED) {
-            keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
-        }
     }
 }

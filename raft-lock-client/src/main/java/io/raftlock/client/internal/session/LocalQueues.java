@@ -5,7 +5,6 @@ import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.hold.CachedLock;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
-import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ final class LocalQueues {
             } else if (isProxyHold(lock.granted())) {
                 handOff(queue, head, lock);
             } else {
-                cache.evict(lock.granted().number());
+                cache.evict(name);
             }
         }
     }
@@ -146,7 +145,7 @@ final class LocalQueues {
         if (lock != null) {
             lock.setAwaited(false);
             if (lock.isRecalledAndUnused()) {
-                cache.evict(lock.granted().number());
+                cache.evict(name);
             }
         }
     }
@@ -162,7 +161,7 @@ final class LocalQueues {
         }
         long now = loop.nanoTime();
         if (cache.isSessionSuspect(now) || !lock.mayHandOffTo(head.spec(), now)) {
-            cache.evict(lock.granted().number());
+            cache.evict(queue.name);
             return;
         }
         Hold hold = lock.handOff(head.spec());
@@ -170,7 +169,7 @@ final class LocalQueues {
             deliver(queue, hold);
         } else if (!session.isAttached()) {
             // The fencing tokens have run out, and no more can arrive without a connection.
-            cache.evict(lock.granted().number());
+            cache.evict(queue.name);
         }
     }
 
@@ -181,14 +180,14 @@ final class LocalQueues {
             hold.forget();
         }
         if (head == null || !head.complete(Optional.of(hold))) {
-            session.release(ReleaseCall.unawaited(hold));
+            session.releaseUnawaited(hold);
         }
         advance(queue.name);
     }
 
     private void sendProxy(Queue queue, AcquireCall head) {
         AcquireCall proxy =
-                head.proxy(nextProxyOwner++, CallPromise.withCallback(() -> onProxySettled(queue)));
+                head.proxy(nextProxyOwner++, CallPromise.withCallback(_ -> onProxySettled(queue)));
         queue.proxy = proxy;
         session.acquire(proxy);
     }

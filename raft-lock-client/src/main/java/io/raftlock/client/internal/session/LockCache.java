@@ -5,7 +5,6 @@ import io.raftlock.client.internal.hold.CachedLock;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.SpareTokens;
 import io.raftlock.client.internal.request.AcquireCall;
-import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RenewCall;
 import io.raftlock.client.internal.request.RequestSender;
 import io.raftlock.protocol.LockName;
@@ -124,7 +123,7 @@ public final class LockCache implements CachedLock.Owner {
         Hold hold = take(call);
         if (hold != null) {
             if (!call.complete(Optional.of(hold))) {
-                session.release(ReleaseCall.unawaited(hold));
+                session.releaseUnawaited(hold);
             }
             return true;
         }
@@ -204,7 +203,7 @@ public final class LockCache implements CachedLock.Owner {
         }
     }
 
-    private void evict(LockName name) {
+    void evict(LockName name) {
         CachedLock lock = byName.get(name);
         if (lock != null) {
             evict(lock.granted().number());
@@ -220,7 +219,7 @@ public final class LockCache implements CachedLock.Owner {
         byName.remove(lock.granted().name());
         Hold use = lock.evict();
         if (use == null) {
-            session.release(ReleaseCall.unawaited(lock.granted()));
+            session.releaseUnawaited(lock.granted());
         } else {
             holds.add(use);
         }

@@ -66,9 +66,6 @@ final class LongWaits {
         private final long localCallsAhead;
         private final SessionId session;
 
-        private final CallPromise<Optional<LockDetails>> details =
-                CallPromise.withCallback(this::onDetails);
-
         /**
          * Creates the pending warning for a call.
          *
@@ -81,10 +78,11 @@ final class LongWaits {
         }
 
         void askForDetails() {
-            describeCalls.start(DescribeCalls.details(call.name(), details));
+            describeCalls.start(
+                    DescribeCalls.details(call.name(), CallPromise.withCallback(this::onDetails)));
         }
 
-        private void onDetails() {
+        private void onDetails(CallPromise<Optional<LockDetails>> details) {
             try {
                 details.get()
                         .ifPresent(

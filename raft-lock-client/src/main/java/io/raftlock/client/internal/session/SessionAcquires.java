@@ -7,7 +7,6 @@ import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.CancelCall;
-import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RequestSender;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockMode;
@@ -17,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -49,7 +49,12 @@ final class SessionAcquires {
     private final SessionHolds holds;
     private final AsyncReleases asyncReleases;
     private final Callbacks callbacks;
-    private final AcquireQueue queue = new AcquireQueue();
+
+    /**
+     * The acquires that are known to be queued in the cluster, by request number, in polling order.
+     */
+    private final Map<Long, AcquireCall> queue = new LinkedHashMap<>();
+
     private final Upgrades upgrades = new Upgrades();
     private final TicketRenewals renewals;
 
@@ -80,11 +85,14 @@ final class SessionAcquires {
         if (failIfReadHoldEnded(call)) {
             return;
         }
+        // A lapsed hold may still exist in the cluster. Its owner is acquiring the lock again, and
+        // so has stopped working under it. Without a release, the cluster would refuse the acquire,
+        // or treat it as an upgrade.
         for (Hold lapsedHold : holds.lapsedHolds().conflictingWith(call)) {
             // Do not release a cached lock yet: it may last have been used by another owner, which
             // needs time to stop.
             if (lapsedHold.cached() == null) {
-                release(lapsedHold);
+                session.releaseUnawaited(lapsedHold);
             }
         }
         pipelineWithReleases(call);
@@ -141,16 +149,6 @@ final class SessionAcquires {
         }
     }
 
-    /**
-     * Releases a {@linkplain LapsedHolds lapsed} hold: one that has ended in the client but may
-     * still exist in the cluster. Its owner is acquiring the lock again, and so has stopped working
-     * under the hold. Without the release, the cluster would refuse the acquire, or treat it as an
-     * upgrade.
-     */
-    private void release(Hold lapsedHold) {
-        session.release(ReleaseCall.unawaited(lapsedHold));
-    }
-
     /** Fails any pending upgrade of a hold that was lost or released. */
     void holdEnded(Hold hold) {
         AcquireCall upgrade = upgrades.onHoldEnded(hold);
@@ -168,13 +166,9 @@ final class SessionAcquires {
         if (read == null || read.isHeld()) {
             return false;
         }
-        LossReason reason = lossReasonOf(read);
+        LossReason reason = read.endReason();
         call.fail(() -> read.lostException(reason));
         return true;
-    }
-
-    private static LossReason lossReasonOf(Hold hold) {
-        return Objects.requireNonNullElse(hold.lossReason(), LossReason.NO_LONGER_HELD);
     }
 
     /** Cancels an acquire whose caller has given up, and releases anything that it is granted. */
@@ -199,10 +193,17 @@ final class SessionAcquires {
         return !queue.isEmpty();
     }
 
-    /** Returns the request numbers whose status the next keep-alive polls. */
+    /**
+     * Returns the request numbers whose status the next keep-alive polls, in case a grant was lost
+     * in transit.
+     */
     List<Long> nextNumbersToPoll() {
         int limit = session.limits().waitsPerKeepAlive();
-        List<Long> numbers = new ArrayList<>(queue.nextNumbersToPoll(limit));
+        List<Long> numbers = new ArrayList<>(queue.keySet().stream().limit(limit).toList());
+        if (queue.size() > limit) {
+            // Successive polls rotate through the queue.
+            numbers.forEach(number -> queue.put(number, queue.remove(number)));
+        }
         holds.provisional().numbers().stream().limit(limit - numbers.size()).forEach(numbers::add);
         numbers.addAll(holds.lapsedHolds().numbers(limit - numbers.size()));
         return numbers;
@@ -210,7 +211,7 @@ final class SessionAcquires {
 
     /** Returns all the numbers that {@link #nextNumbersToPoll} cycles through. */
     List<Long> allNumbersToPoll() {
-        List<Long> numbers = new ArrayList<>(queue.numbers());
+        List<Long> numbers = new ArrayList<>(queue.keySet());
         numbers.addAll(holds.provisional().numbers());
         numbers.addAll(holds.lapsedHolds().numbers(Integer.MAX_VALUE));
         return numbers;
@@ -222,7 +223,7 @@ final class SessionAcquires {
         // (see LocalQueues), because a proxy ends when the last of its calls gives up.
         List<AcquireCall> calls = holds.cache().queues().waitingCalls();
         calls.addAll(sender.acquires());
-        calls.addAll(queue.calls());
+        calls.addAll(queue.values());
         calls.addAll(delayedCalls);
         calls.addAll(holds.cache().waitingCalls());
         return calls;
@@ -232,7 +233,7 @@ final class SessionAcquires {
     void queued(AcquireCall call, Response.Queued answer) {
         call.stage(AcquireCall.Stage.QUEUED);
         call.queuedAt(answer.position());
-        queue.add(call);
+        queue.put(call.number(), call);
         sender.settle(call);
         IntConsumer onProgress = call.options().onProgress;
         if (onProgress != null) {
@@ -309,7 +310,7 @@ final class SessionAcquires {
             return;
         }
         if (code == ErrorCode.ALREADY_HELD) {
-            holds.lapsedHolds().conflictingWith(call).forEach(this::release);
+            holds.lapsedHolds().conflictingWith(call).forEach(session::releaseUnawaited);
         }
         if (mayBeCausedByAbandonedClaim(call, code)) {
             resubmit(call);
@@ -322,7 +323,7 @@ final class SessionAcquires {
         markEnded(call);
         Hold read = call.readHold();
         if (code == ErrorCode.NOT_HOLDER && read != null) {
-            session.holdEnded(read.number(), lossReasonOf(read));
+            session.holdEnded(read.number(), read.endReason());
         }
         if (failIfReadHoldEnded(call)) {
             return;
@@ -415,14 +416,14 @@ final class SessionAcquires {
     }
 
     private void stopTracking(AcquireCall call) {
-        queue.remove(call);
+        queue.remove(call.number());
         renewals.forget(call);
         sender.settle(call);
     }
 
     /** Returns the acquire with this number if it is queued or in flight, or null. */
     @Nullable AcquireCall find(long number) {
-        AcquireCall call = queue.find(number);
+        AcquireCall call = queue.get(number);
         return call == null && sender.find(number) instanceof AcquireCall callInFlight
                 ? callInFlight
                 : call;
@@ -430,7 +431,7 @@ final class SessionAcquires {
 
     /** Ends a queued acquire that the cluster no longer has as a waiter or a holder. */
     void endQueued(long number, LossReason reason) {
-        AcquireCall call = queue.find(number);
+        AcquireCall call = queue.get(number);
         if (call != null) {
             markEnded(call);
             settleAsLost(call, reason);
@@ -442,7 +443,7 @@ final class SessionAcquires {
      * with the reason was lost, so the reason has to be inferred.
      */
     void onReportedGone(long number) {
-        AcquireCall call = queue.find(number);
+        AcquireCall call = queue.get(number);
         if (call == null) {
             return;
         }
@@ -467,7 +468,7 @@ final class SessionAcquires {
      * @return the acquires that were never sent
      */
     List<AcquireCall> end(Supplier<? extends RuntimeException> failure) {
-        queue.calls().forEach(call -> call.fail(failure));
+        queue.values().forEach(call -> call.fail(failure));
         List<AcquireCall> unsent = sender.takeUnsentAcquires();
         unsent.addAll(delayedCalls);
         delayedCalls.clear();

@@ -60,28 +60,23 @@ final class SessionAnswers {
                 || response instanceof Response.Cancelled;
     }
 
+    @SuppressWarnings(
+            "IfChainToSwitch") // a pattern switch generates a class, which slows every start
     private void onSuccess(NumberedRequest request, Response response, long sentNanos) {
         if (session.endReason() != null || request.isAnswered()) {
             return;
         }
         if (request instanceof AcquireCall call) {
             onAcquireResponse(call, response, sentNanos);
-        } else if (request instanceof CancelCall cancel) {
-            acquires.markEnded(cancel.acquire());
-            sender.settle(cancel);
         } else if (request instanceof ReleaseCall release) {
             sender.settle(release);
             release.promise().complete(release.hold());
-        } else if (request instanceof CommandCall command) {
-            sender.settle(command);
-            command.promise().complete(response);
-        } else if (request instanceof RenewCall renew) {
-            sender.settle(renew);
-            renew.complete(response);
         } else if (request instanceof ExtendCall extend
                 && response instanceof Response.Granted granted) {
             sender.settle(extend);
             onExtended(extend, granted, sentNanos);
+        } else {
+            onAnyResponse(request, response);
         }
     }
 
@@ -102,7 +97,7 @@ final class SessionAnswers {
         LossReason lossReason = extend.hold().lossReason();
         extend.lost(lossReason == null ? LossReason.NO_LONGER_HELD : lossReason);
         if (lossReason != null) {
-            session.release(ReleaseCall.unawaited(extend.hold()));
+            session.releaseUnawaited(extend.hold());
         }
     }
 
@@ -127,21 +122,28 @@ final class SessionAnswers {
             keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
         } else if (request instanceof AcquireCall call) {
             acquires.refused(call, refused);
-        } else if (request instanceof CancelCall cancel) {
-            acquires.markEnded(cancel.acquire());
-            sender.settle(cancel);
         } else if (request instanceof ReleaseCall release) {
             sender.settle(release);
             onReleaseRefused(release, refused);
         } else if (request instanceof ExtendCall extend) {
             sender.settle(extend);
             onExtendRefused(extend, refused);
+        } else {
+            onAnyResponse(request, refused);
+        }
+    }
+
+    /** Handles the requests for which a success and a refusal take the same way. */
+    private void onAnyResponse(NumberedRequest request, Response response) {
+        if (request instanceof CancelCall cancel) {
+            acquires.markEnded(cancel.acquire());
+            sender.settle(cancel);
         } else if (request instanceof CommandCall command) {
             sender.settle(command);
-            command.promise().complete(refused);
+            command.promise().complete(response);
         } else if (request instanceof RenewCall renew) {
             sender.settle(renew);
-            renew.complete(refused);
+            renew.complete(response);
         }
     }
 
@@ -153,7 +155,7 @@ final class SessionAnswers {
         }
         if (release.isDetach()) {
             // The cluster may still have the hold, which this client has given up.
-            session.release(ReleaseCall.unawaited(release.hold()));
+            session.releaseUnawaited(release.hold());
         }
     }
 

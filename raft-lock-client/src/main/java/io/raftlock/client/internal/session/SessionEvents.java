@@ -54,11 +54,7 @@ public final class SessionEvents {
      */
     void disconnected(String reason) {
         isDisconnected = true;
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                listener -> listener.onDisconnected(reason),
-                                /* isEssential= */ false));
+        publish(listener -> listener.onDisconnected(reason), /* isEssential= */ false);
     }
 
     /** Whether the listeners were last told that no leader serves the client. */
@@ -68,40 +64,29 @@ public final class SessionEvents {
 
     void connected() {
         isDisconnected = false;
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                SessionListener::onConnected, /* isEssential= */ false));
+        publish(SessionListener::onConnected, /* isEssential= */ false);
     }
 
     void suspect(Duration remainingLease) {
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                listener -> listener.onSuspect(remainingLease),
-                                /* isEssential= */ false));
+        publish(listener -> listener.onSuspect(remainingLease), /* isEssential= */ false);
     }
 
     void recovered() {
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                SessionListener::onRecovered, /* isEssential= */ false));
+        publish(SessionListener::onRecovered, /* isEssential= */ false);
     }
 
     void lost(LossReason reason) {
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                listener -> listener.onLost(reason), /* isEssential= */ true));
+        publish(listener -> listener.onLost(reason), /* isEssential= */ true);
     }
 
     void lostBeforeRelease(String lockName, LossReason reason) {
-        subscriptions.forEach(
-                subscription ->
-                        subscription.enqueue(
-                                listener -> listener.onLostBeforeRelease(lockName, reason),
-                                /* isEssential= */ false));
+        publish(
+                listener -> listener.onLostBeforeRelease(lockName, reason),
+                /* isEssential= */ false);
+    }
+
+    private void publish(Consumer<SessionListener> event, boolean isEssential) {
+        subscriptions.forEach(subscription -> subscription.enqueue(event, isEssential));
     }
 
     private final class Subscription {

@@ -10,7 +10,6 @@ import io.raftlock.client.internal.hold.LocalDeadlines;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.ExtendCall;
 import io.raftlock.client.internal.request.NumberedRequest;
-import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.client.internal.request.RequestSender;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
@@ -198,7 +197,7 @@ final class SessionHolds {
     private void releaseAfterStopTime(Hold hold) {
         Loop.Timer _ =
                 loop.schedule(
-                        () -> session.release(ReleaseCall.unawaited(hold)),
+                        () -> session.releaseUnawaited(hold),
                         TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
     }
 
