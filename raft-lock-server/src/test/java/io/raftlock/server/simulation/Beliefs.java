@@ -104,9 +104,14 @@ final class Beliefs {
         current.removeIf(belief -> belief.call.program == dead);
     }
 
-    /** A frame reaches the client's loop. */
-    void told(ClientProcess client, Response response) {
+    /** A frame that may renew the lease reaches the client's loop. */
+    void heard(ClientProcess client) {
         lastFrameSteps.put(client, world.timeline.steps());
+    }
+
+    /** A frame that the client must heed reaches its loop. */
+    void told(ClientProcess client, Response response) {
+        heard(client);
         if (response instanceof Response.Recall recall) {
             recalled(client, recall);
         } else if (response instanceof Response.KeptAlive answer) {

@@ -186,6 +186,9 @@ final class SimNetwork {
                 isHeeded = true;
             } else if (isHeeded) {
                 world.beliefs.told(client, response);
+            } else if (response instanceof Response.KeptAlive) {
+                // It renews the lease even on a connection that the client has left.
+                world.beliefs.heard(client);
             }
             listener.received(frame);
         }
