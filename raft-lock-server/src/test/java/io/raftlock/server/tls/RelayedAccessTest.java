@@ -177,7 +177,7 @@ class RelayedAccessTest {
         }
         assertThatThrownBy(() -> withSecret("wrong").ping(Patience.LONG))
                 .hasMessageStartingWith(
-                        "the cluster refused the ping: DENIED authentication failed");
+                        "the cluster refused this client: DENIED authentication failed");
         assertThatThrownBy(() -> withCertificate("stranger").ping(Patience.LONG))
                 .hasMessageContaining("is not a user of the cluster");
     }

@@ -61,15 +61,6 @@ public final class Errors {
                                 .formatted(name, FailureText.of(refused) + advice(refused)));
     }
 
-    public static LockRefusedException refusedPing(Response.Refused refused) {
-        return ApiAccess.get()
-                .refused(
-                        codeOf(refused.code()),
-                        "the cluster refused the ping: "
-                                + FailureText.of(refused)
-                                + advice(refused));
-    }
-
     /** Returns the exception for an acquire that the cluster has refused. */
     public static RuntimeException refusal(LockRequest lock, Response.Refused refused) {
         LockMode mode = lock.mode();
@@ -167,12 +158,15 @@ public final class Errors {
         return exception;
     }
 
-    public static LockRefusedException sessionRefused(Response.Refused refused) {
+    /**
+     * Returns the exception for a refused session or ping, either of which may meet the cause
+     * first.
+     */
+    public static LockRefusedException clientRefused(Response.Refused refused) {
         return ApiAccess.get()
                 .refused(
                         codeOf(refused.code()),
-                        "the cluster refused to open a session, which every lock needs: "
-                                + FailureText.of(refused));
+                        "the cluster refused this client: " + FailureText.of(refused));
     }
 
     public static OutcomeUnknownException releaseUnconfirmed(LockName name) {

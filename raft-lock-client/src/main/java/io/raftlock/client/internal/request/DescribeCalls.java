@@ -69,7 +69,7 @@ public final class DescribeCalls {
             promise.fail(
                     () ->
                             name == null
-                                    ? Errors.refusedPing(refused)
+                                    ? Errors.clientRefused(refused)
                                     : Errors.refusal(name, refused));
         }
     }

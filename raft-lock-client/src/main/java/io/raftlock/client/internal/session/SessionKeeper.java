@@ -392,9 +392,9 @@ public final class SessionKeeper
         session = null;
         owner.served();
         connectionWatch.serviceRestored();
-        current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.sessionRefused(refused))
+        current.end(LossReason.SESSION_EXPIRED, "", () -> Errors.clientRefused(refused))
                 .unsent()
-                .forEach(call -> call.fail(() -> Errors.sessionRefused(refused)));
+                .forEach(call -> call.fail(() -> Errors.clientRefused(refused)));
         lingerTimer = loop.schedule(this::disconnectIfUnused, REFUSED_LINGER_NANOS);
     }
 
