@@ -63,6 +63,12 @@ public final class ClientConnection {
     private volatile @Nullable Attachment attachment;
     private volatile boolean isClosed;
 
+    /** The number of requests so far that open or attach a session. */
+    private long attachRequests;
+
+    /** The latest of those that has taken effect. Guarded by this. */
+    private long lastAttachRequest;
+
     /** The number of the client's move to this connection; see {@link Request.Relay}. */
     private volatile long move;
 
@@ -180,6 +186,19 @@ public final class ClientConnection {
         }
     }
 
+    /**
+     * Carries out an {@linkplain #nextAttachRequest open or attach request}, unless a later one has
+     * overtaken it. Its client has then given it up, and expects the connection to stay as it is.
+     */
+    synchronized void attachInOrder(long number, long callId, Runnable attach) {
+        if (number < lastAttachRequest) {
+            send(callId, new Response.Unknown("a later request has attached this connection"));
+        } else {
+            lastAttachRequest = number;
+            attach.run();
+        }
+    }
+
     /** Attaches this connection to the session, replacing any previous attachment. */
     void attachTo(SessionId session, SessionPresence presence) {
         onIdentified.run();
@@ -233,6 +252,11 @@ public final class ClientConnection {
     }
 
     // -- on the event loop
+
+    /** Numbers a request that opens or attaches a session, for {@link #attachInOrder}. */
+    long nextAttachRequest() {
+        return ++attachRequests;
+    }
 
     /** Called when either side has closed the channel. */
     public void closed() {

@@ -86,16 +86,24 @@ final class SessionCalls {
         Command command =
                 new Command.OpenSession(
                         request.secret(), request.ttlMillis(), request.metadata(), user.id());
-        memory.offer(command, verdict -> answerOpenSession(connection, callId, verdict));
+        long number = connection.nextAttachRequest();
+        memory.offer(command, verdict -> answerOpenSession(connection, callId, number, verdict));
         log.appendOffered();
     }
 
-    private void answerOpenSession(ClientConnection connection, long callId, Verdict verdict) {
+    private void answerOpenSession(
+            ClientConnection connection, long callId, long number, Verdict verdict) {
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.SessionOpened opened) {
-            attach(connection, opened.session());
-        }
-        if (outcome instanceof Outcome.Refused refused && refused.code() == ErrorCode.DENIED) {
+            connection.attachInOrder(
+                    number,
+                    callId,
+                    () -> {
+                        attach(connection, opened.session());
+                        answers.answer(connection, callId, /* number= */ 0, verdict);
+                    });
+        } else if (outcome instanceof Outcome.Refused refused
+                && refused.code() == ErrorCode.DENIED) {
             refuseUnauthenticated(connection, callId);
         } else {
             answers.answer(connection, callId, /* number= */ 0, verdict);
@@ -107,13 +115,19 @@ final class SessionCalls {
     }
 
     void attach(ClientConnection connection, long callId, Request.Attach request) {
+        attach(connection, callId, connection.nextAttachRequest(), request);
+    }
+
+    private void attach(
+            ClientConnection connection, long callId, long number, Request.Attach request) {
         if (log.read(state -> state.isSecretWrong(request.session(), request.secret()))) {
             connection.send(
                     callId,
                     permissions.denied(connection.caller(), RefusalText.of(ErrorCode.DENIED)));
         } else if (log.read(state -> state.lastCommand(request.session()).isPresent())) {
             // The session is open, because the state keeps a last command only for open sessions.
-            confirmAttach(connection, callId, request.session());
+            connection.attachInOrder(
+                    number, callId, () -> confirmAttach(connection, callId, request.session()));
         } else {
             // A newer leader may know the session. Use a keep-alive to confirm leadership before
             // reporting the session as expired.
@@ -123,7 +137,7 @@ final class SessionCalls {
                             connection,
                             callId,
                             request.session(),
-                            () -> attach(connection, callId, request)));
+                            () -> attach(connection, callId, number, request)));
         }
     }
 

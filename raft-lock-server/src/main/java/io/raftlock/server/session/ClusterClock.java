@@ -6,16 +6,16 @@ import java.util.concurrent.TimeUnit;
  * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It starts at the
  * last timestamp in the log and advances at the rate of the leader's monotonic clock. It therefore
  * never goes backwards, never runs faster than real time, and stops while there is no leader or it
- * is {@linkplain #pause paused}. For use by any thread.
+ * is {@linkplain #pause paused}. For use by any thread; its methods are synchronized.
  */
 public final class ClusterClock {
-    private record Base(long millis, long atNanos, boolean isRunning) {}
+    /** The reading from which the clock advances, and the monotonic time of that reading. */
+    private long baseMillis;
 
-    /**
-     * The reading from which the clock advances. It is a single object, so that readers never see a
-     * partial update.
-     */
-    private volatile Base base = new Base(0, 0, false);
+    private long baseNanos;
+
+    /** The highest reading so far. A caller's time is stale if its thread was delayed. */
+    private long latestMillis;
 
     /** The term of the last {@link #start}. */
     private long lastTerm;
@@ -33,35 +33,41 @@ public final class ClusterClock {
         long stoppedMillis = term == lastTerm ? millis(nowNanos) : 0;
         lastTerm = term;
         isStarted = true;
-        set(Math.max(stampMillis, stoppedMillis), nowNanos);
+        latestMillis = Math.max(stampMillis, stoppedMillis);
+        baseMillis = latestMillis;
+        baseNanos = nowNanos;
     }
 
     /** Stops the clock until the next {@link #start}. */
     public synchronized void stop(long nowNanos) {
+        rebase(nowNanos);
         isStarted = false;
-        set(millis(nowNanos), nowNanos);
     }
 
     /** Stops the clock until as many calls of {@link #resume}, whoever leads meanwhile. */
     public synchronized void pause(long nowNanos) {
+        rebase(nowNanos);
         pauses++;
-        set(millis(nowNanos), nowNanos);
     }
 
     public synchronized void resume(long nowNanos) {
+        rebase(nowNanos);
         pauses--;
-        set(millis(nowNanos), nowNanos);
     }
 
-    private void set(long millis, long nowNanos) {
-        base = new Base(millis, nowNanos, isStarted && pauses == 0);
+    private void rebase(long nowNanos) {
+        baseMillis = millis(nowNanos);
+        baseNanos = nowNanos;
     }
 
     /** Returns the cluster clock in milliseconds. */
-    public long millis(long nowNanos) {
-        Base current = base;
-        return current.isRunning
-                ? current.millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - current.atNanos)
-                : current.millis;
+    public synchronized long millis(long nowNanos) {
+        if (isStarted && pauses == 0) {
+            latestMillis =
+                    Math.max(
+                            latestMillis,
+                            baseMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos));
+        }
+        return latestMillis;
     }
 }

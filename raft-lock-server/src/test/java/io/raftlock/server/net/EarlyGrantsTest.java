@@ -234,6 +234,21 @@ class EarlyGrantsTest {
     }
 
     @Test
+    void aTokenIsNotCurrentOnceAQueryNoLongerWaitsForItsRelease() {
+        Client first = holder();
+        waiter();
+        long token = heldToken();
+        TestClient reader = leader.connect();
+        leader.log.delay();
+        release(first, token);
+
+        reader.send(0, 50, new Request.DescribeLock(NAME));
+        leader.skippedNanos += Duration.ofSeconds(3).toNanos();
+        reader.advance(Duration.ofMillis(10));
+        assertThat(((Response.LockDetails) reader.push()).isCurrent(token)).isFalse();
+    }
+
+    @Test
     void aTryIsPutOffAfterTheEngineHasDroppedARelease() {
         Client first = holder();
         waiter();

@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 
 /** The front end of a leader over a {@link FakeLog}, and clients with sessions at it. */
 final class TestLeader {
-    final NodeClock clock = new NodeClock(System::nanoTime);
+    /** How far a test has put the clock forward. */
+    long skippedNanos;
+
+    final NodeClock clock = new NodeClock(() -> System.nanoTime() + skippedNanos);
     final FakeAdministration administration = new FakeAdministration();
     final FakeLog log;
     final ConnectedSessions sessions;

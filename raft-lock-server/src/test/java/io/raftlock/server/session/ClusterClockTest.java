@@ -34,6 +34,15 @@ class ClusterClockTest {
         assertThat(clock.millis(18 * SECOND)).isEqualTo(2_500);
     }
 
+    @Test
+    void itDoesNotGoBackForACallerThatWasDelayed() {
+        clock.start(3, 500, 10 * SECOND);
+        assertThat(clock.millis(12 * SECOND)).isEqualTo(2_500);
+
+        clock.pause(11 * SECOND);
+        assertThat(clock.millis(13 * SECOND)).isEqualTo(2_500);
+    }
+
     /** As after a failed leadership transfer: entries with later stamps may be in flight. */
     @Test
     void itDoesNotGoBackWhenATermGoesOn() {

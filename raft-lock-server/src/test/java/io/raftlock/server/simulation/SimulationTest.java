@@ -77,6 +77,16 @@ class SimulationTest {
         assertThat(Simulation.run(Schedule.withTraits(3_020_348)).grants()).isPositive();
     }
 
+    @Test
+    void aLateAnswerToAnAbandonedOpenLeavesTheConnectionToItsSession() {
+        assertThat(Simulation.run(Narrowed.LATE_GRANTS.schedule(7_008_099)).grants()).isPositive();
+    }
+
+    @Test
+    void aKeepAliveOnAConnectionThatWasLeftEndsTheSuspicion() {
+        assertThat(Simulation.run(Schedule.withTraits(6_003_586)).grants()).isPositive();
+    }
+
     private void run(long seed) {
         try {
             Simulation.Result result = Simulation.run(Schedule.withTraits(seed));
