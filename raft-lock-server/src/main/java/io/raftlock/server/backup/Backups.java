@@ -137,7 +137,11 @@ public final class Backups implements AutoCloseable {
                     ErrorCode.BUSY,
                     "%d backups are being read: wait a minute and try again".formatted(MAX_OPEN));
         }
-        Backup backup = Backup.of(cluster, taken, log.read(LockStateMachine::snapshot));
+        Backup backup =
+                Backup.of(
+                        cluster,
+                        taken,
+                        log.read(LockStateMachine::snapshot).withoutSessionSecrets());
         try {
             SpoolFile file = SpoolFile.write(spool, backup::write);
             // Random, so that another node cannot mistake the id for one of its own.

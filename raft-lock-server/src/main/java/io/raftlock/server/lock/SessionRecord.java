@@ -37,4 +37,20 @@ public record SessionRecord(
 
     /** The outcome of the request with the given number. */
     public record Answer(long number, Outcome outcome) {}
+
+    /** Replaces the secret with the id, which is just as unique. */
+    SessionRecord withoutSecret() {
+        return new SessionRecord(
+                id,
+                new SessionSecret(0, id.value()),
+                ttlMillis,
+                metadata,
+                user,
+                lastCommand,
+                deadlineMillis,
+                answeredUpTo,
+                answers,
+                recalls,
+                discardedIds);
+    }
 }

@@ -105,6 +105,27 @@ public record Snapshot(
                 0);
     }
 
+    /** Returns the state for a backup, whose reader must not be able to act as a live session. */
+    public Snapshot withoutSessionSecrets() {
+        return new Snapshot(
+                appliedIndex,
+                clockMillis,
+                epochBase,
+                graceEndMillis,
+                format,
+                membership,
+                users,
+                quotas,
+                limits,
+                latches,
+                sessions.stream().map(SessionRecord::withoutSecret).toList(),
+                locks,
+                deferred,
+                keyLimits,
+                receipts,
+                longestLeaseMillis);
+    }
+
     /** Returns an upper bound on all tokens granted up to this snapshot. */
     public long highestToken() {
         return epochBase + LogPosition.of(appliedIndex, LogPosition.MAX_BATCH - 1).value();

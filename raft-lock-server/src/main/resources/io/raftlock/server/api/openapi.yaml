@@ -314,7 +314,7 @@ paths:
 components:
   securitySchemes:
     user: {type: http, scheme: basic, description: User name and secret}
-    certificate: {type: mutualTLS, description: A user's client certificate. Only the leader accepts it}
+    certificate: {type: mutualTLS, description: A user's client certificate}
     adminSecret: {type: http, scheme: bearer, description: "The nodes' admin-secret, to inspect and to administer"}
 
   parameters:

@@ -10,6 +10,7 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.Patience;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.raft.group.TestGroup;
 
@@ -64,6 +65,18 @@ class BackupsTest {
             Path file = Files.write(directory.resolve("locks.backup"), all.toByteArray());
             assertThat(Backup.read(file).cluster()).isEqualTo("locks");
             assertThat(Backup.read(file).state().sessions()).hasSize((int) sessions);
+        }
+    }
+
+    @Test
+    void aBackupLetsNobodyActAsALiveSession() throws Exception {
+        open(-1);
+        try (Backups backups = backups(0, LONG)) {
+            byte[] bytes = ((Response.BackupPart) ask(backups, 0, 0)).bytes().toArray();
+            Path file = Files.write(directory.resolve("locks.backup"), bytes);
+            SessionRecord saved = Backup.read(file).state().sessions().getFirst();
+            boolean isRefused = log.read(state -> state.isSecretWrong(saved.id(), saved.secret()));
+            assertThat(isRefused).isTrue();
         }
     }
 
