@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
@@ -60,6 +61,16 @@ enum ResultKind {
                     "rx.Observable",
                     "rx.Single",
                     "scala.concurrent.Future");
+
+    /** Beans that are run long after the method that creates them has returned. */
+    private static final Set<String> JOBS =
+            Set.of(
+                    Runnable.class.getName(),
+                    "org.springframework.batch.core.job.Job",
+                    "org.springframework.batch.core.Job",
+                    "org.springframework.batch.core.step.tasklet.Tasklet",
+                    "org.springframework.boot.ApplicationRunner",
+                    "org.springframework.boot.CommandLineRunner");
 
     private static final Set<String> HTTP_ENTITY = Set.of("org.springframework.http.HttpEntity");
 
@@ -130,7 +141,8 @@ enum ResultKind {
                 CompletionStage.class.isAssignableFrom(type)
                         ? firstTypeArgument(method)
                         : bodyOf(method, type);
-        if (isAnyOf(REACTIVE, body)) {
+        if (isAnyOf(REACTIVE, body)
+                || (method.isAnnotationPresent(Bean.class) && isAnyOf(JOBS, type))) {
             errors.invalid(releasesTooEarly(method));
         }
     }

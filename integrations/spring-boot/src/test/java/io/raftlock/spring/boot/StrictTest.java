@@ -19,8 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.ResponseEntity;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.ClassUtils;
@@ -42,6 +44,10 @@ class StrictTest {
             ClassUtils.getMethod(LongConsumer.class, "accept", long.class);
 
     interface Results {
+        @Bean
+        @Locked("lock")
+        CommandLineRunner runner();
+
         @Locked("lock")
         Flow<String> flow();
 
