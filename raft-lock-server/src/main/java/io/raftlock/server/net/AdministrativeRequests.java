@@ -47,6 +47,12 @@ final class AdministrativeRequests {
      */
     private static final int MAX_QUOTAS_PER_PAGE = 50;
 
+    /**
+     * Until a forced release is applied, keep-alives renew the holder's lease without telling it.
+     * At most this much of that time counts towards the deadline, out of the holder's time to stop.
+     */
+    private static final long MAX_UNTOLD_MILLIS = ProtocolLimits.FORCED_STOP_MILLIS / 2;
+
     private final Administration administration;
     private final Permissions permissions;
     private final ReplicatedLog log;
@@ -207,19 +213,17 @@ final class AdministrativeRequests {
             if (!checkCanPropose(command)) {
                 return;
             }
-            // Until the release is applied, keep-alives renew the holder's lease without telling
-            // it. That time must not count towards its deadline.
-            boolean pausesClock = awaitsHolder(command);
-            if (pausesClock) {
-                clock.cluster().pause(clock.nanos());
-            }
+            long clockLimit =
+                    awaitsHolder(command)
+                            ? clock.cluster().limit(MAX_UNTOLD_MILLIS, clock.nanos())
+                            : 0;
             earlyGrants.suspend();
             log.propose(
                     command,
                     verdict -> {
                         earlyGrants.resume();
-                        if (pausesClock) {
-                            clock.cluster().resume(clock.nanos());
+                        if (clockLimit != 0) {
+                            clock.cluster().lift(clockLimit, clock.nanos());
                         }
                         if (verdict instanceof Verdict.Done done
                                 && done.outcome() instanceof Outcome.Overtaken) {

@@ -1,12 +1,14 @@
 package io.raftlock.server.session;
 
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The clock for hold time limits and {@linkplain TtlCheckpoints TTL checkpoints}. It starts at the
  * last timestamp in the log and advances at the rate of the leader's monotonic clock. It therefore
  * never goes backwards, never runs faster than real time, and stops while there is no leader or it
- * is {@linkplain #pause paused}. For use by any thread; its methods are synchronized.
+ * has reached a {@linkplain #limit limit}. For use by any thread; its methods are synchronized.
  */
 public final class ClusterClock {
     /** The reading from which the clock advances, and the monotonic time of that reading. */
@@ -21,7 +23,9 @@ public final class ClusterClock {
     private long lastTerm;
 
     private boolean isStarted;
-    private int pauses;
+
+    /** The readings that the clock must not pass. */
+    private final Queue<Long> limits = new PriorityQueue<>();
 
     /**
      * Starts the clock from the given timestamp. If this node is resuming its own term, as after a
@@ -40,33 +44,39 @@ public final class ClusterClock {
 
     /** Stops the clock until the next {@link #start}. */
     public synchronized void stop(long nowNanos) {
-        rebase(nowNanos);
+        long _ = millis(nowNanos);
         isStarted = false;
     }
 
-    /** Stops the clock until as many calls of {@link #resume}, whoever leads meanwhile. */
-    public synchronized void pause(long nowNanos) {
-        rebase(nowNanos);
-        pauses++;
+    /**
+     * Lets the clock advance by no more than the given time until {@link #lift}, whoever leads
+     * meanwhile.
+     *
+     * @return the limit
+     */
+    public synchronized long limit(long aheadMillis, long nowNanos) {
+        long limit = millis(nowNanos) + aheadMillis;
+        limits.add(limit);
+        return limit;
     }
 
-    public synchronized void resume(long nowNanos) {
-        rebase(nowNanos);
-        pauses--;
-    }
-
-    private void rebase(long nowNanos) {
-        baseMillis = millis(nowNanos);
-        baseNanos = nowNanos;
+    /** Removes a limit. The clock does not make up for the time that it has stood still. */
+    public synchronized void lift(long limit, long nowNanos) {
+        if (millis(nowNanos) >= limit) {
+            baseMillis = latestMillis;
+            baseNanos = nowNanos;
+        }
+        limits.remove(limit);
     }
 
     /** Returns the cluster clock in milliseconds. */
     public synchronized long millis(long nowNanos) {
-        if (isStarted && pauses == 0) {
+        if (isStarted) {
+            long millis = baseMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
             latestMillis =
                     Math.max(
                             latestMillis,
-                            baseMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos));
+                            limits.isEmpty() ? millis : Math.min(millis, limits.element()));
         }
         return latestMillis;
     }

@@ -29,8 +29,8 @@ class LateCommitsTest {
         assertThat(moved.acquire(1, "a", LockMode.MUTEX)).isInstanceOf(Response.Granted.class);
     }
 
-    @Test
-    void theClusterClockStopsUntilAForcedReleaseThatAwaitsItsHolderIsCommitted() {
+    /** Sends a forced release that awaits its holder, and returns the cluster time after that. */
+    private long forceWithoutCommit() {
         leader.clock.cluster().start(1, 0, leader.clock.nanos());
         leader.open().acquire(1, "a", LockMode.MUTEX);
         leader.log.delay();
@@ -43,14 +43,29 @@ class LateCommitsTest {
                                 new LockName("a"),
                                 0,
                                 Request.ForceRelease.UNTIL_HEARD,
-                                "",
-                                Request.ForceRelease.ANY_SESSION));
-        long stoppedMillis = leader.clock.clusterMillis();
+                                ""));
+        return leader.clock.clusterMillis();
+    }
 
-        leader.skippedNanos += Duration.ofSeconds(5).toNanos();
-        assertThat(leader.clock.clusterMillis()).isEqualTo(stoppedMillis);
+    private long clusterMillisAfter(Duration time) {
+        leader.skippedNanos += time.toNanos();
+        return leader.clock.clusterMillis();
+    }
+
+    @Test
+    void theClusterClockWaitsForAForcedReleaseThatIsCommittedLate() {
+        long sentMillis = forceWithoutCommit();
+
+        long stoppedMillis = clusterMillisAfter(Duration.ofSeconds(5));
+        assertThat(stoppedMillis).isLessThanOrEqualTo(sentMillis + 250);
         leader.log.applyDelayed();
-        leader.skippedNanos += Duration.ofSeconds(1).toNanos();
-        assertThat(leader.clock.clusterMillis()).isGreaterThanOrEqualTo(stoppedMillis + 1_000);
+        assertThat(clusterMillisAfter(Duration.ofSeconds(1)))
+                .isGreaterThanOrEqualTo(stoppedMillis + 1_000);
+    }
+
+    @Test
+    void aForcedReleaseThatIsNotLateYetLetsTheClockRun() {
+        forceWithoutCommit();
+        assertThat(clusterMillisAfter(Duration.ofMillis(200))).isGreaterThanOrEqualTo(200);
     }
 }

@@ -22,16 +22,30 @@ class ClusterClockTest {
     }
 
     @Test
-    void itStandsStillUntilEveryPauseHasEndedEvenInANewTerm() {
+    void itStandsStillAtItsLowestLimitEvenInANewTerm() {
         clock.start(3, 500, 10 * SECOND);
-        clock.pause(11 * SECOND);
-        clock.pause(12 * SECOND);
-        clock.resume(13 * SECOND);
-        assertThat(clock.millis(14 * SECOND)).isEqualTo(1_500);
+        long first = clock.limit(250, 11 * SECOND);
+        long second = clock.limit(250, 12 * SECOND);
+        assertThat(clock.millis(13 * SECOND)).isEqualTo(1_750);
+        clock.lift(first, 13 * SECOND);
+        assertThat(clock.millis(14 * SECOND)).isEqualTo(2_000);
+
         clock.stop(15 * SECOND);
-        clock.start(4, 1_500, 16 * SECOND);
-        clock.resume(17 * SECOND);
-        assertThat(clock.millis(18 * SECOND)).isEqualTo(2_500);
+        clock.start(4, 1_900, 16 * SECOND);
+        clock.lift(second, 17 * SECOND);
+        assertThat(clock.millis(18 * SECOND)).isEqualTo(3_000);
+    }
+
+    @Test
+    void overlappingLimitsThatAreLiftedInTimeCostNoTime() {
+        clock.start(3, 0, 0);
+        long earlier = clock.limit(250, 0);
+        for (long nanos = 0; nanos < SECOND; nanos += SECOND / 3_000) {
+            long later = clock.limit(250, nanos);
+            clock.lift(earlier, nanos);
+            earlier = later;
+        }
+        assertThat(clock.millis(SECOND)).isEqualTo(1_000);
     }
 
     @Test
@@ -39,7 +53,7 @@ class ClusterClockTest {
         clock.start(3, 500, 10 * SECOND);
         assertThat(clock.millis(12 * SECOND)).isEqualTo(2_500);
 
-        clock.pause(11 * SECOND);
+        clock.stop(11 * SECOND);
         assertThat(clock.millis(13 * SECOND)).isEqualTo(2_500);
     }
 
