@@ -134,6 +134,6 @@ public final class Administrator implements Administration {
                 ? null
                 : new Response.Refused(
                         ErrorCode.DENIED,
-                        "the secret does not match the leader's \"admin-secret\"");
+                        "the secret does not match the leader's \"admin-secret\": pass the one that the leader was started with");
     }
 }
