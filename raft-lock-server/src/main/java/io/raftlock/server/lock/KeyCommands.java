@@ -64,8 +64,8 @@ final class KeyCommands {
      * name that is currently free.
      */
     boolean mayCreateKey(KeyTransaction transaction) {
-        List<LockName> requestedKeys = transaction.taken();
-        return requestedKeys.stream().anyMatch(name -> !exists(name));
+
+        return transaction.taken().stream().anyMatch(name -> !exists(name));
     }
 
     /**
@@ -111,8 +111,8 @@ final class KeyCommands {
             changes.forEach(change -> trackLongestTtl(keyOf(names.get(change.key()))));
         }
         if (changes.isEmpty()) {
-            List<LockName> requestedKeys = transaction.taken();
-            requestedKeys.forEach(name -> claims.reports().failed(Claim.key(name)));
+
+            transaction.taken().forEach(name -> claims.reports().failed(Claim.key(name)));
         }
         return new Outcome.Transacted(
                 new KeyResult(
@@ -190,8 +190,7 @@ final class KeyCommands {
 
     /** Returns the lock's oldest hold, or null if there is none or that hold has expired. */
     private @Nullable Grant holdOf(LockName name) {
-        Lock lock = locks.find(name);
-        Grant hold = lock == null ? null : lock.oldestGrant();
+        Grant hold = locks.oldestGrant(name);
         // An expired hold stays in place if the log entry has used up its work budget.
         return hold == null || hold.isExpired(claims.clockMillis()) ? null : hold;
     }

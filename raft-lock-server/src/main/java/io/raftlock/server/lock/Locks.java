@@ -179,6 +179,12 @@ final class Locks {
         return get(claim.name()).grantOf(claim);
     }
 
+    /** Returns the oldest hold of the lock, or null if nobody holds it. */
+    @Nullable Grant oldestGrant(LockName name) {
+        Lock lock = byName.get(name);
+        return lock == null ? null : lock.oldestGrant();
+    }
+
     /**
      * Returns an equal request that shares its {@link LockName} instance with the lock in the
      * table, or the request itself if the table has no such lock.
@@ -213,7 +219,7 @@ final class Locks {
             } else if (grant.claim().lock().mode().kind() == LockMode.Kind.MUTEX) {
                 add(new Lock(inOrder.nextSequence(), name, grant));
             } else {
-                add(newFreeLock(name, grant.claim()).withHold(grant, generation));
+                add(newFreeLock(name, grant.claim().lock().mode()).withHold(grant, generation));
             }
         }
     }
@@ -250,9 +256,8 @@ final class Locks {
         }
     }
 
-    /** Returns a lock of the kind that the claim wants, without holds. */
-    private Lock newFreeLock(LockName name, Claim claim) {
-        LockMode mode = claim.lock().mode();
+    /** Returns a lock of the kind that the mode needs, without holds. */
+    private Lock newFreeLock(LockName name, LockMode mode) {
         long sequence = inOrder.nextSequence();
         return mode.kind() == LockMode.Kind.MUTEX
                 ? new Lock(sequence, name, (Grant) null)
@@ -284,7 +289,7 @@ final class Locks {
         for (LockName name : claim.names()) {
             Lock lock = byName.get(name);
             if (lock == null) {
-                lock = newFreeLock(name, claim);
+                lock = newFreeLock(name, claim.lock().mode());
                 add(lock);
             }
             Lock updatedLock = lock.enqueue(claim, generation);
@@ -433,9 +438,7 @@ final class Locks {
     // -- snapshots
 
     void restore(LockRecord saved) {
-        Claim anyClaim =
-                saved.holds().isEmpty() ? saved.waiters().get(0) : saved.holds().get(0).claim();
-        Lock lock = newFreeLock(saved.name(), anyClaim).withFloor(saved.floor());
+        Lock lock = newFreeLock(saved.name(), saved.mode()).withFloor(saved.floor());
         if (saved.inheritedLimit() != 0) {
             lock = lock.resize(saved.inheritedLimit(), true);
         } else if (lock.kind() == LockMode.Kind.LATCH

@@ -22,4 +22,8 @@ public record MemberRecord(
     public MemberRecord withDisk(String diskId) {
         return new MemberRecord(id, diskId, incarnation, raftAddress, clientAddress);
     }
+
+    public MemberRecord withClientAddress(String address) {
+        return new MemberRecord(id, disk, incarnation, raftAddress, address);
+    }
 }

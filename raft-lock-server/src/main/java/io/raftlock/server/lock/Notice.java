@@ -8,19 +8,9 @@ import io.raftlock.protocol.SessionId;
 public sealed interface Notice {
 
     record SessionStarted(SessionId session, long ttlMillis, ClientMetadata client)
-            implements Notice {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_STARTED;
-        }
-    }
+            implements Notice {}
 
-    record SessionEnded(SessionId session, EndReason reason) implements Notice {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_ENDED;
-        }
-    }
+    record SessionEnded(SessionId session, EndReason reason) implements Notice {}
 
     /**
      * The queued acquire with this request number was granted.
@@ -34,45 +24,33 @@ public sealed interface Notice {
         public WaiterGranted(SessionId session, long number, long token, long deadlineMillis) {
             this(session, number, token, deadlineMillis, token);
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.WAITER_GRANTED;
-        }
     }
 
     /** The queued acquire with this request number was refused. */
-    record WaiterRefused(SessionId session, long number, Outcome.Refused why) implements Notice {
-        @Override
-        public Kind kind() {
-            return Kind.WAITER_REFUSED;
-        }
-    }
+    record WaiterRefused(SessionId session, long number, Outcome.Refused why) implements Notice {}
 
     /** A hold ended without a release by its owner. */
     record HoldEnded(SessionId session, long number, long token, EndReason reason)
-            implements Notice {
-        @Override
-        public Kind kind() {
-            return Kind.HOLD_ENDED;
-        }
-    }
+            implements Notice {}
 
     /**
      * The client is asked to give up a hold. The reason is the one that an operator gave for a
      * forced release, or else empty.
      */
-    record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {
-
-        @Override
-        public Kind kind() {
-            return Kind.HOLD_RECALLED;
-        }
-    }
+    record HoldRecalled(SessionId session, Recall recall, String reason) implements Notice {}
 
     SessionId session();
 
-    Kind kind();
+    default Kind kind() {
+        return switch (this) {
+            case SessionStarted _ -> Kind.SESSION_STARTED;
+            case SessionEnded _ -> Kind.SESSION_ENDED;
+            case WaiterGranted _ -> Kind.WAITER_GRANTED;
+            case WaiterRefused _ -> Kind.WAITER_REFUSED;
+            case HoldEnded _ -> Kind.HOLD_ENDED;
+            case HoldRecalled _ -> Kind.HOLD_RECALLED;
+        };
+    }
 
     enum Kind {
         SESSION_STARTED,

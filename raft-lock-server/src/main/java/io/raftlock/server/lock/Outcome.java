@@ -7,49 +7,19 @@ import io.raftlock.protocol.SessionId;
 /** The result of one command. */
 public sealed interface Outcome {
 
-    record SessionOpened(SessionId session, long ttlMillis) implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_OPENED;
-        }
-    }
+    record SessionOpened(SessionId session, long ttlMillis) implements Outcome {}
 
-    record SessionClosed() implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.SESSION_CLOSED;
-        }
-    }
+    record SessionClosed() implements Outcome {}
 
     /** The lock was granted. The deadline is on the cluster clock, or 0 for none. */
-    record Granted(long token, long deadlineMillis) implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.GRANTED;
-        }
-    }
+    record Granted(long token, long deadlineMillis) implements Outcome {}
 
     /** The acquire was queued. Queue positions start at 1. */
-    record Queued(int position) implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.QUEUED;
-        }
-    }
+    record Queued(int position) implements Outcome {}
 
-    record Cancelled() implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.CANCELLED;
-        }
-    }
+    record Cancelled() implements Outcome {}
 
-    record Released() implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.RELEASED;
-        }
-    }
+    record Released() implements Outcome {}
 
     /**
      * The command had no effect.
@@ -60,49 +30,38 @@ public sealed interface Outcome {
         public Refused(ErrorCode code) {
             this(code, "");
         }
-
-        @Override
-        public Kind kind() {
-            return Kind.REFUSED;
-        }
     }
 
     /** The remaining count of a latch. */
-    record Counted(int remaining) implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.COUNTED;
-        }
-    }
+    record Counted(int remaining) implements Outcome {}
 
     /** The command took effect and has no result. */
-    record Done() implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.DONE;
-        }
-    }
+    record Done() implements Outcome {}
 
     /**
      * A command proposed by the leader itself had no effect, because it was stale: the state
      * changed between the proposal and its application.
      */
-    record Overtaken() implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.OVERTAKEN;
-        }
-    }
+    record Overtaken() implements Outcome {}
 
     /** A transaction on Redis keys took effect. */
-    record Transacted(KeyResult result) implements Outcome {
-        @Override
-        public Kind kind() {
-            return Kind.TRANSACTED;
-        }
-    }
+    record Transacted(KeyResult result) implements Outcome {}
 
-    Kind kind();
+    default Kind kind() {
+        return switch (this) {
+            case SessionOpened _ -> Kind.SESSION_OPENED;
+            case SessionClosed _ -> Kind.SESSION_CLOSED;
+            case Granted _ -> Kind.GRANTED;
+            case Queued _ -> Kind.QUEUED;
+            case Cancelled _ -> Kind.CANCELLED;
+            case Released _ -> Kind.RELEASED;
+            case Refused _ -> Kind.REFUSED;
+            case Counted _ -> Kind.COUNTED;
+            case Done _ -> Kind.DONE;
+            case Overtaken _ -> Kind.OVERTAKEN;
+            case Transacted _ -> Kind.TRANSACTED;
+        };
+    }
 
     enum Kind {
         SESSION_OPENED,

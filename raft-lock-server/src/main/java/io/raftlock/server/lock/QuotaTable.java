@@ -27,11 +27,7 @@ public final class QuotaTable {
     QuotaTable(List<Quota> changes) {
         changes.forEach(
                 quota -> quotas.put(new Key(quota.scope(), quota.name(), quota.resource()), quota));
-        quotas.values().removeIf(quota -> limitOf(quota) == Quota.UNLIMITED);
-    }
-
-    private static int limitOf(Quota quota) {
-        return quota.most();
+        quotas.values().removeIf(quota -> quota.most() == Quota.UNLIMITED);
     }
 
     QuotaTable with(Quota quota) {
@@ -59,7 +55,7 @@ public final class QuotaTable {
             // The empty name stands for the default quota of all clients.
             quota = quotas.get(new Key(scope, "", resource));
         }
-        if (quota == null || amount <= limitOf(quota)) {
+        if (quota == null || amount <= quota.most()) {
             return null;
         }
         // No formatter: the text is replicated, and must not depend on the node's locale.
@@ -68,7 +64,7 @@ public final class QuotaTable {
                 + "\" has reached its quota of "
                 + resource.name().toLowerCase(Locale.ROOT)
                 + ", which is "
-                + limitOf(quota)
+                + quota.most()
                 + ": use fewer, or raise it with \"raft-lock quotas set\"";
     }
 }

@@ -82,8 +82,7 @@ final class Recalls {
         }
         List<Grant> cachedHolds = new ArrayList<>();
         for (LockName name : names) {
-            Lock lock = locks.find(name);
-            Grant hold = lock == null ? null : lock.oldestGrant();
+            Grant hold = locks.oldestGrant(name);
             if (hold != null && hold.isCached()) {
                 cachedHolds.add(hold);
             }

@@ -90,8 +90,7 @@ final class ReservationCommands {
      * know.
      */
     private long reservedToken(Request.TakeUp takeUp) {
-        Lock lock = locks.find(takeUp.lock().name());
-        Grant hold = lock == null ? null : lock.oldestGrant();
+        Grant hold = locks.oldestGrant(takeUp.lock().name());
         boolean isRestored =
                 hold != null
                         && !rules.isLegacy()

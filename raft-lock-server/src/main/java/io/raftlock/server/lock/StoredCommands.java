@@ -231,8 +231,7 @@ final class StoredCommands {
     Outcome forceDelete(LogPosition position, LockName name) {
         boolean hadLatch = deleteLatchIfAny(position, name);
         boolean hadLimit = deleteLimitIfAny(position, name);
-        Lock lock = locks.find(name);
-        Grant hold = lock == null ? null : lock.oldestGrant();
+        Grant hold = locks.oldestGrant(name);
         if (hold == null || !hold.isReservation()) {
             return deletionOutcome(hadLatch || hadLimit);
         }
