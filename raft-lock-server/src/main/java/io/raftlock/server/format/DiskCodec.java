@@ -84,17 +84,14 @@ final class DiskCodec extends RecordCodec<FieldReader, FieldWriter, IOException>
 
     @Override
     protected IOException invalid(String message, @Nullable Throwable cause) {
-        return cause == null
-                ? new UnreadableException(message)
-                : new UnreadableException(message, cause);
+        return new UnreadableException(message, cause);
     }
 
     private void writeQuota(FieldWriter out, Quota quota) throws IOException {
         // Write the scope, name and resource as usual. The limit is an int, but is stored as a
         // long.
         writeFirst(out, quota, 3);
-        int limit = quota.most();
-        out.writeLong(limit);
+        out.writeLong(quota.most());
     }
 
     private Quota readQuota(FieldReader in) throws IOException {

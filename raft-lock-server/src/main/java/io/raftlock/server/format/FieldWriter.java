@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -27,6 +28,11 @@ final class FieldWriter {
 
     private final CRC32C crc = new CRC32C();
     private ByteBuffer buffer;
+
+    /** Writes one element of a list. */
+    interface ElementWriter<T> {
+        void write(T value) throws IOException;
+    }
 
     FieldWriter(@Nullable OutputStream out, int bufferBytes) {
         this.out = out;
@@ -101,6 +107,14 @@ final class FieldWriter {
 
     void writeName(LockName name) throws IOException {
         writeText(name.value());
+    }
+
+    /** Writes the number of values in four bytes, and then the values. */
+    <T> void writeList(List<T> values, ElementWriter<T> writer) throws IOException {
+        writeInt(values.size());
+        for (T value : values) {
+            writer.write(value);
+        }
     }
 
     /** Writes a checksum of everything written before. */

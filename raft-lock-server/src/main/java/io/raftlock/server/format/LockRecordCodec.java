@@ -87,8 +87,7 @@ final class LockRecordCodec {
      * from an earlier record; otherwise null.
      */
     private @Nullable Claim trackSet(Claim claim) {
-        boolean isLockSet = claim.lock().isSet();
-        if (!isLockSet) {
+        if (!claim.lock().isSet()) {
             return null;
         }
         ClaimId claimId = new ClaimId(claim.session(), claim.number());
@@ -116,10 +115,7 @@ final class LockRecordCodec {
             out.writeInt(FLOOR_FOLLOWS);
             out.writeLong(lock.floor());
         }
-        out.writeInt(lock.waiters().size());
-        for (Claim waiter : lock.waiters()) {
-            writeClaim(out, lock.name(), waiter);
-        }
+        out.writeList(lock.waiters(), waiter -> writeClaim(out, lock.name(), waiter));
         if (isFormatAtLeast(Snapshot.LIFETIMES_FORMAT)
                 && lock.mode().kind() == LockMode.Kind.SEMAPHORE) {
             out.writeInt(lock.inheritedLimit());
@@ -186,8 +182,7 @@ final class LockRecordCodec {
             out.writeByte(SET_BACK_REFERENCE);
         } else if (isFormatAtLeast(Snapshot.KINDS_FORMAT)) {
             OptionsCodec.write(out, request, claim.extras());
-            boolean isLockSet = request.isSet();
-            if (isLockSet) {
+            if (request.isSet()) {
                 out.writeName(request.name());
             }
         } else {

@@ -1,5 +1,6 @@
 package io.raftlock.server.format;
 
+import io.raftlock.codec.RecordCodec;
 import io.raftlock.protocol.AcquireTerms;
 import io.raftlock.protocol.ExtraTerm;
 import io.raftlock.protocol.ExtraTerms;
@@ -116,8 +117,9 @@ final class OptionsCodec {
         }
         LockMode mode = (flags & MODE) == 0 ? LockMode.MUTEX : readMode(in);
         long minHoldMillis = (flags & MIN_HOLD) == 0 ? 0 : in.readLong();
-        List<LockName> others = (flags & OTHER_LOCKS) == 0 ? List.of() : readNames(in);
-        List<Long> inUse = (flags & IN_USE) == 0 ? List.of() : readRequestNumbers(in);
+        List<LockName> others =
+                (flags & OTHER_LOCKS) == 0 ? List.of() : readList(in, FieldReader::readName);
+        List<Long> inUse = (flags & IN_USE) == 0 ? List.of() : readList(in, FieldReader::readLong);
         return new Options(
                 mode,
                 AcquireTerms.of(minHoldMillis, others, (flags & UNTIMED) != 0)
@@ -141,14 +143,6 @@ final class OptionsCodec {
         return extras;
     }
 
-    private static List<Long> readRequestNumbers(FieldReader in) throws IOException {
-        List<Long> numbers = new ArrayList<>();
-        for (int remaining = in.readShort(); remaining > 0; remaining--) {
-            numbers.add(in.readLong());
-        }
-        return numbers;
-    }
-
     private static LockMode readMode(FieldReader in) throws IOException {
 
         try {
@@ -159,12 +153,13 @@ final class OptionsCodec {
         }
     }
 
-    private static List<LockName> readNames(FieldReader in) throws IOException {
-        int count = in.readShort();
-        List<LockName> names = new ArrayList<>();
-        for (int index = 0; index < count; index++) {
-            names.add(in.readName());
+    private static <T> List<T> readList(
+            FieldReader in, RecordCodec.Reader<FieldReader, T, IOException> reader)
+            throws IOException {
+        List<T> values = new ArrayList<>();
+        for (int remaining = in.readShort(); remaining > 0; remaining--) {
+            values.add(reader.read(in));
         }
-        return names;
+        return values;
     }
 }

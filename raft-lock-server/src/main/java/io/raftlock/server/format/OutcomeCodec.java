@@ -29,36 +29,35 @@ final class OutcomeCodec {
     private OutcomeCodec() {}
 
     static void write(FieldWriter out, Outcome outcome) throws IOException {
-        if (outcome instanceof Outcome.Refused refused
-                && refused.code() == ErrorCode.LIMIT_REACHED
-                && !refused.detail().isEmpty()) {
-            out.writeByte(OVER_QUOTA);
-            out.writeText(refused.detail());
-            return;
-        }
-        if (outcome instanceof Outcome.Refused refused
-                && refused.code() != ErrorCode.DEADLOCK
-                && !refused.detail().isEmpty()) {
-            // The snapshot's format need not be checked, because the state machine stores such
-            // refusals only in format 6 and later.
-            out.writeByte(REFUSED_WITH_DETAIL);
-            out.writeShort(refused.code().code());
-            out.writeText(refused.detail());
-            return;
-        }
-        out.writeByte(code(outcome.kind()));
         switch (outcome) {
-            case Outcome.SessionOpened opened -> writeSessionOpened(out, opened);
-            case Outcome.Granted granted -> writeGranted(out, granted);
-            case Outcome.Queued queued -> out.writeInt(queued.position());
-            case Outcome.Refused refused -> writeRefused(out, refused);
-            case Outcome.Counted counted -> out.writeInt(counted.remaining());
-            case Outcome.Transacted _ -> DiskCodec.DISK.write(out, outcome);
-            case Outcome.SessionClosed _,
-                    Outcome.Cancelled _,
-                    Outcome.Released _,
-                    Outcome.Done _,
-                    Outcome.Overtaken _ -> {}
+            case Outcome.SessionOpened opened -> {
+                out.writeByte(SESSION_OPENED);
+                out.writeLong(opened.session().value());
+                out.writeLong(opened.ttlMillis());
+            }
+            case Outcome.SessionClosed _ -> out.writeByte(SESSION_CLOSED);
+            case Outcome.Granted granted -> {
+                out.writeByte(GRANTED);
+                out.writeLong(granted.token());
+                out.writeLong(granted.deadlineMillis());
+            }
+            case Outcome.Queued queued -> {
+                out.writeByte(QUEUED);
+                out.writeInt(queued.position());
+            }
+            case Outcome.Cancelled _ -> out.writeByte(CANCELLED);
+            case Outcome.Released _ -> out.writeByte(RELEASED);
+            case Outcome.Refused refused -> writeRefused(out, refused.code(), refused.detail());
+            case Outcome.Counted counted -> {
+                out.writeByte(COUNTED);
+                out.writeInt(counted.remaining());
+            }
+            case Outcome.Transacted _ -> {
+                out.writeByte(TRANSACTED);
+                DiskCodec.DISK.write(out, outcome);
+            }
+            case Outcome.Done _ -> out.writeByte(DONE);
+            case Outcome.Overtaken _ -> out.writeByte(OVERTAKEN);
         }
     }
 
@@ -82,42 +81,28 @@ final class OutcomeCodec {
         };
     }
 
-    private static int code(Outcome.Kind kind) {
-        return switch (kind) {
-            case SESSION_OPENED -> SESSION_OPENED;
-            case SESSION_CLOSED -> SESSION_CLOSED;
-            case GRANTED -> GRANTED;
-            case QUEUED -> QUEUED;
-            case CANCELLED -> CANCELLED;
-            case RELEASED -> RELEASED;
-            case REFUSED -> REFUSED;
-            case COUNTED -> COUNTED;
-            case TRANSACTED -> TRANSACTED;
-            case DONE -> DONE;
-            case OVERTAKEN -> OVERTAKEN;
-        };
-    }
-
-    private static void writeRefused(FieldWriter out, Outcome.Refused refused) throws IOException {
-        out.writeShort(refused.code().code());
-        if (refused.code() == ErrorCode.DEADLOCK) {
-            out.writeText(refused.detail());
+    private static void writeRefused(FieldWriter out, ErrorCode code, String detail)
+            throws IOException {
+        if (code == ErrorCode.DEADLOCK || detail.isEmpty()) {
+            out.writeByte(REFUSED);
+            out.writeShort(code.code());
+            if (code == ErrorCode.DEADLOCK) {
+                out.writeText(detail);
+            }
+        } else if (code == ErrorCode.LIMIT_REACHED) {
+            out.writeByte(OVER_QUOTA);
+            out.writeText(detail);
+        } else {
+            // The snapshot's format need not be checked, because the state machine stores such
+            // refusals only in format 6 and later.
+            out.writeByte(REFUSED_WITH_DETAIL);
+            out.writeShort(code.code());
+            out.writeText(detail);
         }
     }
 
     private static Outcome readRefused(FieldReader in) throws IOException {
         ErrorCode code = in.readErrorCode();
         return new Outcome.Refused(code, code == ErrorCode.DEADLOCK ? in.readText() : "");
-    }
-
-    private static void writeSessionOpened(FieldWriter out, Outcome.SessionOpened opened)
-            throws IOException {
-        out.writeLong(opened.session().value());
-        out.writeLong(opened.ttlMillis());
-    }
-
-    private static void writeGranted(FieldWriter out, Outcome.Granted granted) throws IOException {
-        out.writeLong(granted.token());
-        out.writeLong(granted.deadlineMillis());
     }
 }

@@ -10,12 +10,10 @@ import io.raftlock.server.lock.AnswerList;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.KeyLimits;
-import io.raftlock.server.lock.LatchRecord;
 import io.raftlock.server.lock.LockRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.Recall;
 import io.raftlock.server.lock.Receipt;
-import io.raftlock.server.lock.SemaphoreLimit;
 import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.User;
@@ -200,24 +198,20 @@ public final class SnapshotCodec {
                 hasRecallsAndQuotas(snapshot.format()) || snapshot.quotas().isEmpty(),
                 "quotas require a newer format");
         if (hasLockKindsAndUsers(snapshot.format())) {
-            out.writeInt(snapshot.users().size());
-            for (User user : snapshot.users()) {
-                DISK.writeFirst(out, user, userAndRecallComponentCount(snapshot.format()));
-            }
+            out.writeList(
+                    snapshot.users(),
+                    user ->
+                            DISK.writeFirst(
+                                    out, user, userAndRecallComponentCount(snapshot.format())));
             if (hasRecallsAndQuotas(snapshot.format())) {
-                out.writeInt(snapshot.quotas().size());
-                for (Quota quota : snapshot.quotas()) {
-                    DISK.write(out, quota);
-                }
+                out.writeList(snapshot.quotas(), quota -> DISK.write(out, quota));
             }
-            out.writeInt(snapshot.limits().size());
-            for (SemaphoreLimit limit : snapshot.limits()) {
-                SnapshotPartsCodec.write(out, snapshot.format(), limit);
-            }
-            out.writeInt(snapshot.latches().size());
-            for (LatchRecord latch : snapshot.latches()) {
-                SnapshotPartsCodec.write(out, snapshot.format(), latch);
-            }
+            out.writeList(
+                    snapshot.limits(),
+                    limit -> SnapshotPartsCodec.write(out, snapshot.format(), limit));
+            out.writeList(
+                    snapshot.latches(),
+                    latch -> SnapshotPartsCodec.write(out, snapshot.format(), latch));
         } else {
             Invariant.check(
                     snapshot.users().isEmpty()
@@ -252,10 +246,9 @@ public final class SnapshotCodec {
             OutcomeCodec.write(out, answer.outcome());
         }
         if (hasRecallsAndQuotas(format)) {
-            out.writeInt(session.recalls().size());
-            for (Recall recall : session.recalls()) {
-                DISK.writeFirst(out, recall, userAndRecallComponentCount(format));
-            }
+            out.writeList(
+                    session.recalls(),
+                    recall -> DISK.writeFirst(out, recall, userAndRecallComponentCount(format)));
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls require a newer format");
         }

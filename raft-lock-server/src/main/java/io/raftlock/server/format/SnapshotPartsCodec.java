@@ -1,6 +1,5 @@
 package io.raftlock.server.format;
 
-import io.raftlock.protocol.LockName;
 import io.raftlock.server.lock.Deferred;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.LatchRecord;
@@ -79,10 +78,7 @@ final class SnapshotPartsCodec {
                     deferred.equals(Deferred.NONE), "deferred work requires a newer format");
             return;
         }
-        out.writeInt(deferred.admissions().size());
-        for (LockName name : deferred.admissions()) {
-            out.writeName(name);
-        }
+        out.writeList(deferred.admissions(), out::writeName);
         out.writeInt(deferred.passes().size());
         for (SetPass bypassState : deferred.passes()) {
             out.writeLong(bypassState.session().value());

@@ -1,5 +1,7 @@
 package io.raftlock.server.format;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 
 /** Thrown when bytes cannot be decoded. */
@@ -8,7 +10,7 @@ final class UnreadableException extends IOException {
         super(message);
     }
 
-    UnreadableException(String message, Throwable cause) {
+    UnreadableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }
