@@ -22,14 +22,13 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** One connection from a peer. Requests are read on its event loop; any thread sends responses. */
 final class InboundConnection extends SimpleChannelInboundHandler<Frame> implements Connection {
     private final Channel channel;
     private final SocketWriter writer;
     private final Map<RaftMessage, RpcProcessor<Message>> processors;
-    private final Supplier<SenderFilter> senderFilter;
+    private final SenderFilter senderFilter;
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
     private final Introductions introductions;
@@ -54,7 +53,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             Channel channel,
             SocketWriter writer,
             Map<RaftMessage, RpcProcessor<Message>> processors,
-            Supplier<SenderFilter> senderFilter,
+            SenderFilter senderFilter,
             Introductions introductions,
             ReplicationTrace leaderRequests,
             Consumer<String> onFirstAppend) {
@@ -90,7 +89,7 @@ final class InboundConnection extends SimpleChannelInboundHandler<Frame> impleme
             call.sendResponse(error(RaftError.EACCES, refusalReason));
             return;
         }
-        if (!senderFilter.get().accepts(request.body())) {
+        if (!senderFilter.accepts(request.body())) {
             call.sendResponse(error(RaftError.EACCES, "is not a member of this cluster"));
             return;
         }

@@ -60,11 +60,7 @@ final class IntroductionText {
             return UnknownFieldSet.getDefaultInstance();
         }
         return UnknownFieldSet.newBuilder()
-                .addField(
-                        INTRODUCTION_FIELD,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(ByteString.copyFromUtf8(text))
-                                .build())
+                .mergeLengthDelimitedField(INTRODUCTION_FIELD, ByteString.copyFromUtf8(text))
                 .build();
     }
 }

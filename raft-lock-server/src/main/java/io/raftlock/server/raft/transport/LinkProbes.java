@@ -23,15 +23,14 @@ public final class LinkProbes {
     private static final long TIMEOUT_MILLIS = 1_000;
 
     private static final int PADDING_FIELD = 15;
-    private static final UnknownFieldSet.Field PADDING =
-            UnknownFieldSet.Field.newBuilder()
-                    .addLengthDelimited(ByteString.copyFrom(new byte[2_048]))
-                    .build();
+    private static final ByteString PADDING = ByteString.copyFrom(new byte[2_048]);
     private static final PingRequest PROBE =
             PingRequest.newBuilder()
                     .setSendTimestamp(0)
                     .setUnknownFields(
-                            UnknownFieldSet.newBuilder().addField(PADDING_FIELD, PADDING).build())
+                            UnknownFieldSet.newBuilder()
+                                    .mergeLengthDelimitedField(PADDING_FIELD, PADDING)
+                                    .build())
                     .build();
 
     /** When the last probe was sent, and whether the last finished one was answered. */

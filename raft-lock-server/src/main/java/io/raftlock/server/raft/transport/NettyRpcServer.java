@@ -72,11 +72,12 @@ public final class NettyRpcServer implements RpcServer {
     private final ConnectionLimit limit =
             new ConnectionLimit(MAX_CONNECTIONS, CloseOnError.CONNECTION_LOG);
     private final ReplicationTrace leaderRequests = new ReplicationTrace();
+    private final SenderFilter senderFilter = new SenderFilter();
     private final EventLoopGroup acceptor = Sockets.loops(1, "raft-accept");
     private final EventLoopGroup loops = new InboundLoops(LOOPS);
     private volatile @Nullable Channel serverChannel;
     private volatile @Nullable RelayNetwork relays;
-    private volatile SenderFilter senderFilter = SenderFilter.ACCEPT_ALL;
+
     private volatile BiConsumer<String, Channel> leaderListener = (sender, connection) -> {};
     private volatile LogId lastSnapshotEntry = new LogId();
     private volatile Predicate<AppendEntriesRequest> isLogIntact = request -> true;
@@ -153,7 +154,7 @@ public final class NettyRpcServer implements RpcServer {
      * mistake.
      */
     public void acceptOnly(Supplier<Set<String>> nodes) {
-        senderFilter = new SenderFilter(nodes);
+        senderFilter.acceptOnly(nodes);
     }
 
     void acceptRelays(RelayNetwork network) {
@@ -200,7 +201,7 @@ public final class NettyRpcServer implements RpcServer {
                         channel,
                         writer,
                         processors,
-                        () -> senderFilter,
+                        senderFilter,
                         introductions,
                         leaderRequests,
                         sender -> leaderListener.accept(sender, channel)));
@@ -220,9 +221,8 @@ public final class NettyRpcServer implements RpcServer {
             LOG.error("Raft server not started", e);
             return false;
         }
-        Channel channel = serverChannel;
-        if (channel != null) {
-            channel.config().setAutoRead(true);
+        if (serverChannel != null) {
+            serverChannel.config().setAutoRead(true);
         }
         return true;
     }
@@ -230,9 +230,8 @@ public final class NettyRpcServer implements RpcServer {
     /** Returns when the port is free, without waiting for requests that are being handled. */
     @Override
     public void shutdown() {
-        Channel channel = serverChannel;
-        if (channel != null) {
-            channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        if (serverChannel != null) {
+            serverChannel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
         }
         closeConnections();
         Sockets.stop(acceptor);
@@ -279,13 +278,13 @@ public final class NettyRpcServer implements RpcServer {
 
     @Override
     public int boundPort() {
-        Channel channel = serverChannel;
-        return channel == null ? 0 : ((InetSocketAddress) channel.localAddress()).getPort();
+        return serverChannel == null
+                ? 0
+                : ((InetSocketAddress) serverChannel.localAddress()).getPort();
     }
 
     @Override
     public boolean isStarted() {
-        Channel channel = serverChannel;
-        return channel != null && channel.isActive();
+        return serverChannel != null && serverChannel.isActive();
     }
 }

@@ -106,7 +106,7 @@ final class OutboundCall {
      * rules.
      */
     void succeed(Message answer) {
-        end();
+        window.callEnded();
         if (type == RaftMessage.APPEND_ENTRIES_REQUEST) {
             // This thread then also handles the engine events that the callback publishes.
             InPlace.run(() -> complete(answer, null));
@@ -116,12 +116,8 @@ final class OutboundCall {
     }
 
     void fail(RemotingException failure) {
-        end();
-        completeOnExecutor(null, failure);
-    }
-
-    private void end() {
         window.callEnded();
+        completeOnExecutor(null, failure);
     }
 
     private void completeOnExecutor(@Nullable Message answer, @Nullable RemotingException failure) {

@@ -3,9 +3,7 @@ package io.raftlock.server.raft.transport;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,12 +22,11 @@ final class PreVoteTies {
      */
     private static final long TIE_WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** This node's latest pre-vote activity, kept in one object so that it changes atomically. */
-    private record Activity(long lastRequestNanos, LogId lastEntryAtRequest, long lastGrantNanos) {}
-
     private final String self;
     private final LongSupplier nanoTime;
-    private final AtomicReference<Activity> lastActivity;
+    private long lastRequestNanos;
+    private LogId lastEntryAtRequest = new LogId();
+    private long lastGrantNanos;
 
     /**
      * Creates the instance that a node's RPC client and RPC server share.
@@ -39,25 +36,22 @@ final class PreVoteTies {
     PreVoteTies(String self, LongSupplier nanoTime) {
         this.self = self;
         this.nanoTime = nanoTime;
-        long longAgo = nanoTime.getAsLong() - TIE_WINDOW_NANOS;
-        lastActivity = new AtomicReference<>(new Activity(longAgo, new LogId(), longAgo));
+        lastRequestNanos = nanoTime.getAsLong() - TIE_WINDOW_NANOS;
+        lastGrantNanos = lastRequestNanos;
     }
 
     /**
      * Returns whether this node may request pre-votes, and records the request if so. The result is
      * false if this node has just granted a pre-vote to another node.
      */
-    boolean mayRequest(RequestVoteRequest request) {
+    synchronized boolean mayRequest(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Activity activity = currentActivity();
-        while (!isRecent(activity.lastGrantNanos, nowNanos)) {
-            if (lastActivity.compareAndSet(
-                    activity, new Activity(nowNanos, endOfLog(request), activity.lastGrantNanos))) {
-                return true;
-            }
-            activity = currentActivity();
+        if (nowNanos - lastGrantNanos < TIE_WINDOW_NANOS) {
+            return false;
         }
-        return false;
+        lastRequestNanos = nowNanos;
+        lastEntryAtRequest = endOfLog(request);
+        return true;
     }
 
     /**
@@ -65,32 +59,18 @@ final class PreVoteTies {
      * false if this node has just requested pre-votes itself and wins the tie. This node wins if
      * its address sorts first and its log is at least as up-to-date as the requester's.
      */
-    boolean mayGrant(RequestVoteRequest request) {
+    synchronized boolean mayGrant(RequestVoteRequest request) {
         long nowNanos = nanoTime.getAsLong();
-        Activity activity = currentActivity();
-        while (!isRecent(activity.lastRequestNanos, nowNanos)
-                || self.compareTo(request.getServerId()) > 0
-                || endOfLog(request).compareTo(activity.lastEntryAtRequest) > 0) {
-            if (lastActivity.compareAndSet(
-                    activity,
-                    new Activity(
-                            activity.lastRequestNanos, activity.lastEntryAtRequest, nowNanos))) {
-                return true;
-            }
-            activity = currentActivity();
+        if (nowNanos - lastRequestNanos < TIE_WINDOW_NANOS
+                && self.compareTo(request.getServerId()) <= 0
+                && endOfLog(request).compareTo(lastEntryAtRequest) <= 0) {
+            return false;
         }
-        return false;
+        lastGrantNanos = nowNanos;
+        return true;
     }
 
     private static LogId endOfLog(RequestVoteRequest request) {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-    }
-
-    private Activity currentActivity() {
-        return Objects.requireNonNull(lastActivity.get());
-    }
-
-    private static boolean isRecent(long nanos, long nowNanos) {
-        return nowNanos - nanos < TIE_WINDOW_NANOS;
     }
 }

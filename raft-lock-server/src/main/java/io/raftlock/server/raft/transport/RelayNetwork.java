@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -166,18 +165,13 @@ public final class RelayNetwork implements AutoCloseable {
     private final class Handshake extends SimpleChannelInboundHandler<Frame> {
         private final Endpoint peer;
         private final SocketWriter writer;
-        private final Future<?> timeout;
+        private final Runnable cancelTimeout;
         private boolean isPeerAccepted;
 
         Handshake(Endpoint peer, Channel channel) {
             this.peer = peer;
             writer = settings.security().writer(channel);
-            timeout =
-                    channel.eventLoop()
-                            .schedule(
-                                    () -> channel.close(),
-                                    HANDSHAKE_TIMEOUT_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+            cancelTimeout = Sockets.schedule(channel, channel::close, HANDSHAKE_TIMEOUT_MILLIS);
         }
 
         @Override
@@ -197,7 +191,7 @@ public final class RelayNetwork implements AutoCloseable {
                         settings.introductions().checkPeer(IntroductionText.decode(answer.body()))
                                 == null;
             } else if (answer.type() == RaftMessage.RELAY_RESPONSE && isPeerAccepted) {
-                timeout.cancel(false);
+                cancelTimeout.run();
                 RelayConnection wire =
                         new RelayConnection(ctx.channel(), writer, RaftMessage.RELAY_REQUEST);
                 ctx.pipeline().replace(this, null, wire);

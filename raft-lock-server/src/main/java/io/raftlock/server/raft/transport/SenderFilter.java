@@ -15,18 +15,15 @@ import java.util.function.Supplier;
 final class SenderFilter {
     private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);
 
-    /** Accepts requests from all nodes. */
-    static final SenderFilter ACCEPT_ALL = new SenderFilter(Set::of);
-
-    private final Supplier<Set<String>> members;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1));
+    private volatile Supplier<Set<String>> members = Set::of;
 
     /**
-     * Creates a filter.
+     * Sets the members. Until then, all nodes are accepted.
      *
      * @param members returns the members' peer ids, or an empty set to accept all nodes
      */
-    SenderFilter(Supplier<Set<String>> members) {
+    void acceptOnly(Supplier<Set<String>> members) {
         this.members = members;
     }
 
@@ -37,11 +34,7 @@ final class SenderFilter {
         if (sender == null || nodes.contains(sender)) {
             return true;
         }
-        logRefusal(sender);
-        return false;
-    }
 
-    private void logRefusal(String sender) {
         if (warnings.tryAcquire()) {
             LOG.warn(
                     "Requests from {} are refused, as it is not a member: it belongs to"
@@ -49,5 +42,6 @@ final class SenderFilter {
                             + " address; correct its \"members\"",
                     sender);
         }
+        return false;
     }
 }

@@ -84,7 +84,8 @@ record VoteProcessor(RpcProcessor<Message> engine, PreVoteTies ties)
         }
 
         private boolean isLeader() {
-            return NodeInternals.leads(request.getGroupId(), request.getPeerId());
+            return NodeInternals.leads(
+                    NodeInternals.find(request.getGroupId(), request.getPeerId()));
         }
 
         @Override
