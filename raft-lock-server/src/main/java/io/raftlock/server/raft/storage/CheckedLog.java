@@ -162,14 +162,12 @@ public final class CheckedLog implements LogStorage {
 
     @Override
     public void shutdown() {
-        OpenFiles openFiles = files;
-        if (openFiles != null) {
-            openFiles.close();
+        if (files != null) {
+            files.close();
         }
         floor.close();
-        RocksLog openLog = log;
-        if (openLog != null) {
-            openLog.close();
+        if (log != null) {
+            log.close();
         }
         walPreallocator.close();
     }

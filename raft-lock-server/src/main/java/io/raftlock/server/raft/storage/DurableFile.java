@@ -7,6 +7,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
 
 /** Writes small files durably and atomically. */
 public final class DurableFile {
@@ -32,6 +33,13 @@ public final class DurableFile {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(false);
         }
+    }
+
+    /** Returns the CRC-32C of the first {@code length} bytes. */
+    static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
     }
 
     /** Deletes the file, if it exists, so that it does not reappear after a crash. */

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A file outside the log that records how much the log has on disk. Without it, a log that has lost
@@ -191,17 +190,11 @@ final class LogFloor implements AutoCloseable {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(MAGIC).putInt(diskChecksum);
         bytes.putLong(position.sequence());
         bytes.putLong(position.manifest()).putLong(position.manifestBytes());
-        return bytes.putInt(checksum(bytes.array(), CHECKSUM_OFFSET)).array();
+        return bytes.putInt(DurableFile.checksum(bytes.array(), CHECKSUM_OFFSET)).array();
     }
 
     private static int checksum(String diskId) {
         byte[] bytes = diskId.getBytes(StandardCharsets.UTF_8);
-        return checksum(bytes, bytes.length);
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
+        return DurableFile.checksum(bytes, bytes.length);
     }
 }

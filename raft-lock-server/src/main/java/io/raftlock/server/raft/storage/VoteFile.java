@@ -8,7 +8,6 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * Stores a node's vote on disk, in two copies. Elections wait for each save, so the file is
@@ -30,19 +29,10 @@ final class VoteFile implements Closeable {
 
     /** Thrown when the saved vote is missing or corrupt, so the node cannot know how it voted. */
     static final class DamagedVoteException extends IOException {
-        private final String problem;
 
+        /** Takes a phrase that follows "the vote", such as "is damaged in both copies". */
         DamagedVoteException(String problem) {
             super(problem);
-            this.problem = problem;
-        }
-
-        /**
-         * Returns the problem as a phrase that follows "the vote", such as "is damaged in both
-         * copies".
-         */
-        String problem() {
-            return problem;
         }
     }
 
@@ -160,12 +150,14 @@ final class VoteFile implements Closeable {
         ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES);
         bytes.putInt(MAGIC).putLong(copy.sequence()).putLong(copy.vote().term());
         bytes.putInt(name.length).put(name);
-        return bytes.putInt(CHECKSUM_OFFSET, checksum(bytes.array())).array();
+        return bytes.putInt(CHECKSUM_OFFSET, DurableFile.checksum(bytes.array(), CHECKSUM_OFFSET))
+                .array();
     }
 
     private static @Nullable Copy decode(byte[] copy) {
         ByteBuffer bytes = ByteBuffer.wrap(copy);
-        if (bytes.getInt(CHECKSUM_OFFSET) != checksum(copy) || bytes.getInt() != MAGIC) {
+        if (bytes.getInt(CHECKSUM_OFFSET) != DurableFile.checksum(copy, CHECKSUM_OFFSET)
+                || bytes.getInt() != MAGIC) {
             return null;
         }
         long sequence = bytes.getLong();
@@ -173,11 +165,5 @@ final class VoteFile implements Closeable {
         byte[] name = new byte[bytes.getInt()];
         bytes.get(name);
         return new Copy(sequence, new Vote(term, new String(name, StandardCharsets.UTF_8)));
-    }
-
-    private static int checksum(byte[] copy) {
-        CRC32C sum = new CRC32C();
-        sum.update(copy, 0, CHECKSUM_OFFSET);
-        return (int) sum.getValue();
     }
 }

@@ -85,7 +85,7 @@ public final class VoteStorage implements RaftMetaStorage {
             open();
             return true;
         } catch (DamagedVoteException damaged) {
-            return failInit(damaged.problem() + DO_NOT_RESTART_ADVICE);
+            return failInit(damaged.getMessage() + DO_NOT_RESTART_ADVICE);
         } catch (IOException failure) {
             return failInit(
                     "cannot be read or written " + DiskFault.explain(path, failure, REPAIR_ADVICE));
