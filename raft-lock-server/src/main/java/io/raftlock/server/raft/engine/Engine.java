@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.Disks;
-import io.raftlock.thread.Daemons;
 
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
@@ -23,7 +22,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** JRaft's JVM-wide settings, storage options and thread pools. */
@@ -169,12 +167,16 @@ public final class Engine {
 
     /** Returns a new pool for peer requests whose handlers can block. */
     public static ThreadPoolExecutor rpc() {
-        return pool(RPC_THREADS, new LinkedBlockingQueue<>(RPC_QUEUE_CAPACITY), "raft-rpc");
+        return new GrowingPool(
+                RPC_THREADS,
+                new LinkedBlockingQueue<>(RPC_QUEUE_CAPACITY),
+                daemonThreadFactory("raft-rpc"));
     }
 
     /** Returns a new executor that writes a node's snapshots, one at a time. */
     public static ThreadPoolExecutor snapshots() {
-        return pool(1, new LinkedBlockingQueue<>(), "raft-snapshot");
+        return new GrowingPool(
+                1, new LinkedBlockingQueue<>(), daemonThreadFactory("raft-snapshot"));
     }
 
     /**
@@ -192,13 +194,7 @@ public final class Engine {
         return new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-progress"));
     }
 
-    private static ThreadPoolExecutor pool(
-            int threads, LinkedBlockingQueue<Runnable> queue, String name) {
-        return new GrowingPool(threads, queue, daemonThreadFactory(name));
-    }
-
     private static ThreadFactory daemonThreadFactory(String name) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> Daemons.newThread(name + "-" + count.incrementAndGet(), task);
+        return Thread.ofPlatform().daemon().name(name + "-", 1).factory();
     }
 }

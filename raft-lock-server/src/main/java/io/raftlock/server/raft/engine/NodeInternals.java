@@ -43,17 +43,20 @@ public final class NodeInternals {
         return members == null ? List.of() : members.listPeers();
     }
 
+    /**
+     * Returns the voters that have responded recently, this node included; none unless it leads.
+     */
+    public static List<PeerId> aliveVoters(Node node) {
+        try {
+            return node.listAlivePeers();
+        } catch (IllegalStateException notLeader) {
+            return List.of();
+        }
+    }
+
     /** Returns the node's role: LEADER, FOLLOWER, CANDIDATE, TRANSFERRING, ERROR, … */
     public static String role(Node node) {
         return node.getNodeState().name().substring(STATE_PREFIX.length());
-    }
-
-    /**
-     * Whether the given node runs in this JVM, and leads or is transferring leadership. Never
-     * blocks.
-     */
-    public static boolean leads(String cluster, String peerId) {
-        return leads(find(cluster, peerId));
     }
 
     /** Returns the given node if it runs in this JVM, or null. */

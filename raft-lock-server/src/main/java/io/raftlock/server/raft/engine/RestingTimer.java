@@ -76,20 +76,17 @@ final class RestingTimer implements Timer {
 
         @Override
         public boolean isExpired() {
-            Future<?> currentFuture = future;
-            return currentFuture != null && currentFuture.isDone() && !currentFuture.isCancelled();
+            return future != null && future.isDone() && !future.isCancelled();
         }
 
         @Override
         public boolean isCancelled() {
-            Future<?> currentFuture = future;
-            return currentFuture != null && currentFuture.isCancelled();
+            return future != null && future.isCancelled();
         }
 
         @Override
         public boolean cancel() {
-            Future<?> currentFuture = future;
-            return currentFuture != null && currentFuture.cancel(false);
+            return future != null && future.cancel(false);
         }
     }
 }

@@ -311,7 +311,7 @@ final class GroupLeadership {
                     "found no voter with that id, expected one of %s"
                             .formatted(String.join(", ", voters.keySet())));
         }
-        if (!LeadershipTransfer.aliveVoters(engine).contains(successor)) {
+        if (!NodeInternals.aliveVoters(engine).contains(successor)) {
             return Optional.of(
                     memberId + " does not answer the leader: start it, or choose another member");
         }

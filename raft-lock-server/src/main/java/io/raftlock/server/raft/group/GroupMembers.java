@@ -8,6 +8,7 @@ import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.Response.ClusterView;
 import io.raftlock.server.lock.Membership;
+import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.LogListener;
 import io.raftlock.server.raft.FatalHandler;
 import io.raftlock.server.raft.NodeRemovedException;
@@ -45,7 +46,7 @@ final class GroupMembers implements LogListener, AutoCloseable {
     private final GroupSettings settings;
     private final FatalHandler fatalHandler;
 
-    // The next five fields are null until startup sets them.
+    // The next five fields are null until startup sets them, and are never cleared.
 
     /** Joins the cluster at startup, and holds the member registry until the node stops. */
     private volatile @Nullable Joining joining;
@@ -76,11 +77,11 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     /** Reads the membership from the data directory, without writing anything. */
-    Joining open(MembershipChanger.Group group, Replication replication) throws NodeStartException {
-        Joining currentJoining = new Joining(settings, this::onRemoved, fatalHandler::waiting);
-        joining = currentJoining;
-        changer = new MembershipChanger(settings, currentJoining.registry(), group, replication);
-        return currentJoining;
+    Joining open(LeaderLog log, MembershipChanger.Group group, Replication replication)
+            throws NodeStartException {
+        joining = new Joining(settings, this::onRemoved, fatalHandler::waiting);
+        changer = new MembershipChanger(settings, joining.registry(), log, group, replication);
+        return joining;
     }
 
     /** Exchanges client addresses with the peers, and learns which of them answer. */
@@ -98,17 +99,13 @@ final class GroupMembers implements LogListener, AutoCloseable {
     }
 
     ClusterView view(Membership appliedMembership) {
-        MemberViews currentViews = views;
-        return currentViews == null
-                ? MemberViews.NONE
-                : currentViews.of(appliedOrSaved(appliedMembership));
+        return views == null ? MemberViews.NONE : views.of(appliedOrSaved(appliedMembership));
     }
 
     SortedMap<String, PeerId> voters(Membership appliedMembership) {
-        MemberViews currentViews = views;
-        return currentViews == null
+        return views == null
                 ? Collections.emptySortedMap()
-                : currentViews.voters(appliedOrSaved(appliedMembership));
+                : views.voters(appliedOrSaved(appliedMembership));
     }
 
     Optional<Lineage> lineage() {
@@ -147,51 +144,44 @@ final class GroupMembers implements LogListener, AutoCloseable {
 
     /** Returns the addresses of all members but this node. */
     List<Endpoint> others() {
-        Joining currentJoining = joining;
-        return currentJoining == null ? List.of() : currentJoining.registry().others();
+        return joining == null ? List.of() : joining.registry().others();
     }
 
     /** Returns the id of the member at that address, or an empty string. */
     String idAt(Endpoint address) {
-        Joining currentJoining = joining;
-        return currentJoining == null ? "" : currentJoining.registry().idAt(address);
+        return joining == null ? "" : joining.registry().idAt(address);
     }
 
     /** Called when the replicated membership changes. */
     void onMembershipChanged(Membership membership) {
-        MembershipChanger currentChanger = changer;
-        if (currentChanger != null) {
-            currentChanger.changed(membership);
+        if (changer != null) {
+            changer.changed(membership);
         }
     }
 
     /** Notifies the {@link GraceKeeper}, and resumes any change begun by an earlier leader. */
     @Override
     public void leaderReady() {
-        GraceKeeper keeper = graceKeeper;
-        if (keeper != null) {
-            keeper.leaderReady();
+        if (graceKeeper != null) {
+            graceKeeper.leaderReady();
         }
-        MembershipChanger currentChanger = changer;
-        if (currentChanger != null) {
-            currentChanger.wake();
+        if (changer != null) {
+            changer.wake();
         }
     }
 
     @Override
     public void leaderHeard(String memberId) {
-        GraceKeeper keeper = graceKeeper;
-        if (keeper != null) {
-            keeper.leaderHeard();
+        if (graceKeeper != null) {
+            graceKeeper.leaderHeard();
         }
     }
 
     void request(MembershipChange change, Consumer<Response> onResponse) {
-        MembershipChanger currentChanger = changer;
-        if (currentChanger == null) {
+        if (changer == null) {
             onResponse.accept(new Response.NotLeader(""));
         } else {
-            currentChanger.request(change, onResponse);
+            changer.request(change, onResponse);
         }
     }
 
@@ -200,30 +190,26 @@ final class GroupMembers implements LogListener, AutoCloseable {
      * node has applied no membership since it started.
      */
     Membership appliedOrSaved(Membership appliedMembership) {
-        Joining currentJoining = joining;
-        return appliedMembership.isKnown() || currentJoining == null
+        return appliedMembership.isKnown() || joining == null
                 ? appliedMembership
-                : currentJoining.registry().saved();
+                : joining.registry().saved();
     }
 
     /** Stops performing membership changes. */
     void stopChanges() {
-        MembershipChanger currentChanger = changer;
-        if (currentChanger != null) {
-            currentChanger.close();
+        if (changer != null) {
+            changer.close();
         }
-        JoinWatch watch = joinWatch;
-        if (watch != null) {
-            watch.close();
+        if (joinWatch != null) {
+            joinWatch.close();
         }
     }
 
     /** Closes the data directory. */
     @Override
     public void close() {
-        Joining currentJoining = joining;
-        if (currentJoining != null) {
-            currentJoining.close();
+        if (joining != null) {
+            joining.close();
         }
     }
 }

@@ -57,6 +57,7 @@ final class GroupProgress implements AutoCloseable {
     private List<Executor> servingThreads = List.of();
     private long stateLimitBytes = Long.MAX_VALUE;
 
+    // Set during startup, and never cleared.
     private volatile @Nullable Function<String, OptionalLong> relayAnswers;
     private volatile @Nullable LeaderContact contact;
     private volatile @Nullable ProgressWatch watch;
@@ -104,10 +105,11 @@ final class GroupProgress implements AutoCloseable {
                         currentWatch.check(System.nanoTime());
                         Leadership known = knownLeadership();
                         OptionalLong raftAnswer = runningNode.lastRaftAnswerNanos(known.leaderId());
-                        Function<String, OptionalLong> relays = relayAnswers;
                         currentContact.check(
                                 known,
-                                relays == null ? raftAnswer : relays.apply(known.leaderId()),
+                                relayAnswers == null
+                                        ? raftAnswer
+                                        : relayAnswers.apply(known.leaderId()),
                                 raftAnswer,
                                 System.nanoTime());
                         leadership.setSuccessors(currentWatch.successors());
@@ -127,8 +129,7 @@ final class GroupProgress implements AutoCloseable {
 
     /** Returns who leads, and whether this node is cut off from that leader. */
     Leadership leadership() {
-        LeaderContact currentContact = contact;
-        return currentContact == null ? knownLeadership() : currentContact.mark(knownLeadership());
+        return contact == null ? knownLeadership() : contact.mark(knownLeadership());
     }
 
     /**
@@ -140,9 +141,7 @@ final class GroupProgress implements AutoCloseable {
         if (data.loss().isPresent()) {
             return new Leadership(Leadership.DATA_LOST, localView.term(), false, "");
         }
-        ProgressWatch currentWatch = watch;
-        String reportedLeader =
-                currentWatch == null || localView.leading() ? "" : currentWatch.reportedLeader();
+        String reportedLeader = watch == null || localView.leading() ? "" : watch.reportedLeader();
         return reportedLeader.isEmpty()
                 ? localView
                 : new Leadership(localView.role(), localView.term(), false, reportedLeader);
@@ -150,8 +149,7 @@ final class GroupProgress implements AutoCloseable {
 
     /** See {@link ProgressWatch#steadyVoters}. */
     List<String> steadyVoters() {
-        ProgressWatch currentWatch = watch;
-        return currentWatch == null ? List.of() : currentWatch.steadyVoters();
+        return watch == null ? List.of() : watch.steadyVoters();
     }
 
     /** Returns whether the cluster can currently grant locks, and which voters lag behind. */
@@ -160,10 +158,9 @@ final class GroupProgress implements AutoCloseable {
         if (loss.isPresent()) {
             return new Response.Progress(loss.get().message(), 0, List.of(), state.appliedIndex());
         }
-        ProgressWatch currentWatch = watch;
         Leadership view = leadership();
-        String outageReason = currentWatch == null ? "" : currentWatch.obstacle();
-        List<String> laggingVoters = currentWatch == null ? List.of() : currentWatch.behind();
+        String outageReason = watch == null ? "" : watch.obstacle();
+        List<String> laggingVoters = watch == null ? List.of() : watch.behind();
         return new Response.Progress(
                 outageReason.isEmpty() && !view.isServing(settings.nodeId())
                         ? settings.nodeId() + " " + view.problem()
@@ -199,8 +196,7 @@ final class GroupProgress implements AutoCloseable {
          * silent leader by itself, so only a leader that peers have reported must answer pings.
          */
         OptionalLong lastRaftAnswerNanos(String leaderId) {
-            ProgressWatch currentWatch = watch;
-            if (currentWatch == null || currentWatch.reportedLeader().isEmpty()) {
+            if (watch == null || watch.reportedLeader().isEmpty()) {
                 return OptionalLong.of(System.nanoTime());
             }
             return Optional.ofNullable(voters().get(leaderId))

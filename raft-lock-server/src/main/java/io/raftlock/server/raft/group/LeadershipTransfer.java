@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.Polling;
+import io.raftlock.server.raft.engine.NodeInternals;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ final class LeadershipTransfer {
                 .anyMatch(
                         candidate ->
                                 !deadlinePassed.getAsBoolean()
-                                        && aliveVoters(node).contains(candidate)
+                                        && NodeInternals.aliveVoters(node).contains(candidate)
                                         && attempt(candidate, node, deadlinePassed).isPresent());
     }
 
@@ -88,15 +89,6 @@ final class LeadershipTransfer {
             Duration timeout, BooleanSupplier deadlinePassed) {
         BooleanSupplier timeoutElapsed = Polling.deadlineIn(timeout);
         return () -> timeoutElapsed.getAsBoolean() || deadlinePassed.getAsBoolean();
-    }
-
-    /** Returns the voters that have responded recently, this node included. */
-    static List<PeerId> aliveVoters(Node node) {
-        try {
-            return node.listAlivePeers();
-        } catch (IllegalStateException notLeader) {
-            return List.of();
-        }
     }
 
     /** Transfers leadership to one member, and returns whether that member took over in time. */

@@ -3,10 +3,6 @@ package io.raftlock.server.raft.group;
 import com.alipay.sofa.jraft.Node;
 
 import io.raftlock.protocol.Response;
-import io.raftlock.server.lock.Command;
-import io.raftlock.server.lock.LockStateMachine;
-import io.raftlock.server.lock.Membership;
-import io.raftlock.server.log.Verdict;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.membership.MembershipChanger;
 
@@ -14,13 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Gives the {@link MembershipChanger} access to the Raft group. Thread-safe. */
 record MembershipAdapter(
         Proposer proposer,
-        ReplicatedState state,
         GroupLeadership leadership,
         GroupProgress progress,
         Supplier<Node> runningNode,
@@ -34,23 +28,8 @@ record MembershipAdapter(
     }
 
     @Override
-    public Membership membership() {
-        return state.read(LockStateMachine::membership);
-    }
-
-    @Override
-    public int format() {
-        return state.read(LockStateMachine::format);
-    }
-
-    @Override
     public Node node() {
         return runningNode.get();
-    }
-
-    @Override
-    public void propose(long term, Command command, Consumer<Verdict> onVerdict) {
-        proposer.propose(term, command, onVerdict);
     }
 
     @Override

@@ -9,41 +9,19 @@ import org.slf4j.LoggerFactory;
 
 import java.util.function.Consumer;
 
-/** A command that was proposed and has no {@link Verdict} yet. */
-final class Proposal {
+/**
+ * A command that was proposed and has no {@link Verdict} yet.
+ *
+ * @param term the only term in which the command may be appended
+ */
+@SuppressWarnings(
+        "ArrayRecordComponent") // Proposals are never compared, and the bytes never change.
+record Proposal(long term, Command command, byte[] bytes, Consumer<Verdict> onVerdict) {
     private static final Logger LOG = LoggerFactory.getLogger(Proposal.class);
 
-    private final long term;
-    private final Command command;
-    private final byte[] bytes;
-    private final Consumer<Verdict> onVerdict;
-
-    /**
-     * Encodes the command, on the thread that proposes it.
-     *
-     * @param term the only term in which the command may be appended
-     */
+    /** Encodes the command, on the thread that proposes it. */
     Proposal(long term, Command command, Consumer<Verdict> onVerdict) {
-        this.term = term;
-        this.command = command;
-        this.onVerdict = onVerdict;
-        bytes = EntryCodec.encode(command);
-    }
-
-    long term() {
-        return term;
-    }
-
-    Command command() {
-        return command;
-    }
-
-    byte[] bytes() {
-        return bytes;
-    }
-
-    Consumer<Verdict> onVerdict() {
-        return onVerdict;
+        this(term, command, EntryCodec.encode(command), onVerdict);
     }
 
     void settle(Verdict verdict) {

@@ -96,7 +96,7 @@ public final class RaftGroup implements ReplicatedLog {
     private final GroupProgress progress;
     private final CatchUp catchUp = new CatchUp();
 
-    // Set by start, each before its first use.
+    // Set by start, each before its first use, and never cleared.
     private volatile @Nullable Node node;
     private volatile @Nullable NettyRpcServer server;
     private volatile @Nullable CheckedLog checkedLog;
@@ -210,13 +210,9 @@ public final class RaftGroup implements ReplicatedLog {
             Replication replication = new Replication();
             Joining joining =
                     members.open(
+                            this,
                             new MembershipAdapter(
-                                    proposer,
-                                    state,
-                                    leadership,
-                                    progress,
-                                    this::runningNode,
-                                    this::view),
+                                    proposer, leadership, progress, this::runningNode, this::view),
                             replication);
             TransportSettings transport =
                     TransportSettings.of(
@@ -286,11 +282,10 @@ public final class RaftGroup implements ReplicatedLog {
 
     private void startRelays(
             NettyRpcServer rpcServer, TransportSettings transport, Joining joining) {
-        RelayHost host = relayHost;
-        if (host != null) {
+        if (relayHost != null) {
             RelayNetwork network =
                     new RelayNetwork(
-                            transport, host, joining.registry()::knowsCluster, members::idAt);
+                            transport, relayHost, joining.registry()::knowsCluster, members::idAt);
             relays = network;
             progress.watchRelays(network::lastAnswerNanos);
             network.start(rpcServer);
@@ -391,17 +386,14 @@ public final class RaftGroup implements ReplicatedLog {
         progress.close();
         members.stopChanges();
         proposer.stopAppending();
-        LeaderWatch watch = leaderWatch;
-        if (watch != null) {
-            watch.close();
+        if (leaderWatch != null) {
+            leaderWatch.close();
         }
         relays().ifPresent(RelayNetwork::close);
-        NettyRpcServer rpcServer = server;
-        if (rpcServer != null) {
-            rpcServer.shutdown();
+        if (server != null) {
+            server.shutdown();
         }
-        Node nodeToStop = node;
-        boolean isDown = nodeToStop == null || NodeInternals.shutDown(nodeToStop, deadlinePassed);
+        boolean isDown = node == null || NodeInternals.shutDown(node, deadlinePassed);
         proposer.abandon();
         rpcExecutor.shutdown();
         snapshotWriter.shutdown();
@@ -431,11 +423,10 @@ public final class RaftGroup implements ReplicatedLog {
     }
 
     private Node runningNode() {
-        Node currentNode = node;
-        if (currentNode == null) {
+        if (node == null) {
             throw new IllegalStateException("not started");
         }
-        return currentNode;
+        return node;
     }
 
     @Override
@@ -548,10 +539,9 @@ public final class RaftGroup implements ReplicatedLog {
 
     @Override
     public List<String> memberAddresses() {
-        Node currentNode = node;
-        return currentNode == null
+        return node == null
                 ? List.of()
-                : NodeInternals.voters(currentNode).stream()
+                : NodeInternals.voters(node).stream()
                         .map(peer -> peer.getEndpoint().toString())
                         .sorted()
                         .toList();
@@ -597,11 +587,10 @@ public final class RaftGroup implements ReplicatedLog {
      * that is still being applied does not count. The callback runs on an engine thread.
      */
     void takeSnapshot(Consumer<Boolean> onDone) {
-        Node currentNode = node;
-        if (currentNode == null) {
+        if (node == null) {
             callbacks.execute(() -> onDone.accept(false));
         } else {
-            currentNode.snapshot(status -> callbacks.execute(() -> onDone.accept(status.isOk())));
+            node.snapshot(status -> callbacks.execute(() -> onDone.accept(status.isOk())));
         }
     }
 

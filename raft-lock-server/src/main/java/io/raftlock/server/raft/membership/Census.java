@@ -3,7 +3,6 @@ package io.raftlock.server.raft.membership;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.server.lock.MemberRecord;
-import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
@@ -45,31 +44,25 @@ public record Census(
 
     /** Queries the configured members and those recorded in the data directory. Changes nothing. */
     public static Census take(GroupSettings settings) throws NodeStartException {
-        Map<String, Endpoint> nodes = new TreeMap<>();
-        for (Member member : settings.members()) {
-            add(nodes, member.id(), member.raftAddress());
-        }
-        for (MemberRecord member : savedEnrollment(settings).members()) {
-            add(nodes, member.id(), member.raftAddress());
-        }
-        return take(settings, nodes);
+        List<MemberRecord> members = new ArrayList<>(settings.memberRecords());
+        members.addAll(savedEnrollment(settings).members());
+        return take(settings, members);
     }
 
     /** Queries only the given members. Changes nothing. */
     public static Census take(GroupSettings settings, List<MemberRecord> members)
             throws NodeStartException {
         Map<String, Endpoint> nodes = new TreeMap<>();
-        members.forEach(member -> add(nodes, member.id(), member.raftAddress()));
-        return take(settings, nodes);
-    }
-
-    private static Census take(GroupSettings settings, Map<String, Endpoint> nodes)
-            throws NodeStartException {
+        for (MemberRecord member : members) {
+            nodes.put(
+                    member.id() + " at " + member.raftAddress(),
+                    Peers.endpoint(member.raftAddress()));
+        }
         // Omit the node id, so that peers do not mistake the caller for a member that has lost its
         // disk.
         String anonymousIntroduction =
                 new Introduction(settings.cluster(), "", false, emptyEnrollment()).text();
-        try (Inquiry inquiry = new Inquiry(settings, settings.self().peer().getEndpoint())) {
+        try (Inquiry inquiry = new Inquiry(settings, settings.self())) {
             Census census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
             for (int round = 1; round < MAX_ROUNDS && census.isInconclusive(); round++) {
                 census = of(inquiry.ask(nodes, anonymousIntroduction), nodes, settings.nodeId());
@@ -114,10 +107,6 @@ public record Census(
         } catch (IOException unreachable) {
             return false;
         }
-    }
-
-    private static void add(Map<String, Endpoint> nodes, String id, String address) {
-        nodes.put(id + " at " + address, Peers.endpoint(address));
     }
 
     private static Enrollment savedEnrollment(GroupSettings settings) throws NodeStartException {

@@ -237,12 +237,7 @@ sealed interface ChangePlan {
                         .map(
                                 voter ->
                                         voter.equals(oldMember)
-                                                ? new MemberRecord(
-                                                        oldMember.id(),
-                                                        oldMember.disk(),
-                                                        oldMember.incarnation(),
-                                                        oldMember.raftAddress(),
-                                                        member.client())
+                                                ? oldMember.withClientAddress(member.client())
                                                 : voter)
                         .toList();
         return new Next(

@@ -103,6 +103,10 @@ record Enrollment(
                 .anyMatch(member -> member.id().equals(id) && member.disk().equals(disk));
     }
 
+    boolean knowsAllDisks() {
+        return members.stream().noneMatch(member -> member.disk().isEmpty());
+    }
+
     /** Whether this enrollment and {@code other} have the same members at the same addresses. */
     boolean hasSameAddresses(Enrollment other) {
         return addresses().equals(other.addresses());
@@ -115,6 +119,17 @@ record Enrollment(
 
     static String idAndAddress(MemberRecord member) {
         return member.id() + " " + member.raftAddress();
+    }
+
+    /** Returns the members, with this disk for the member {@code id} unless it has one. */
+    List<MemberRecord> membersWithDisk(String id, String diskId) {
+        return members.stream()
+                .map(
+                        member ->
+                                member.id().equals(id) && member.disk().isEmpty()
+                                        ? member.withDisk(diskId)
+                                        : member)
+                .toList();
     }
 
     /** Returns a copy with the given state, cluster id and members. */

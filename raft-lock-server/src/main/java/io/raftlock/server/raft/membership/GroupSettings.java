@@ -1,5 +1,6 @@
 package io.raftlock.server.raft.membership;
 
+import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Tuning;
@@ -69,5 +70,19 @@ public record GroupSettings(
                                                         members.stream()
                                                                 .map(Member::id)
                                                                 .toList())));
+    }
+
+    /** Returns the configured members as records, which do not know their disks yet. */
+    List<MemberRecord> memberRecords() {
+        return members.stream()
+                .map(
+                        member ->
+                                new MemberRecord(
+                                        member.id(),
+                                        "",
+                                        0,
+                                        member.raftAddress(),
+                                        member.clientAddress()))
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.membership;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 
+import io.raftlock.server.raft.Member;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.transport.Introducer;
 
@@ -29,11 +30,11 @@ final class Inquiry implements AutoCloseable {
     private final String clusterName;
     private final Introducer introducer;
 
-    Inquiry(GroupSettings settings, Endpoint self) {
+    Inquiry(GroupSettings settings, Member self) {
         clusterName = settings.cluster();
         introducer =
                 new Introducer(
-                        self,
+                        self.peer().getEndpoint(),
                         settings.network().security(),
                         settings.network().faults(),
                         ANSWER_TIMEOUT_MILLIS);

@@ -51,6 +51,7 @@ public final class Joining {
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(5);
 
     private final GroupSettings settings;
+    private final Member ownMember;
     private final Path root;
     private final MemberRegistry registry;
     private final Rivals rivals;
@@ -91,6 +92,7 @@ public final class Joining {
                                 .toList(),
                         DataDirectory.rivals(root),
                         nodes -> directory().saveRivals(nodes));
+        ownMember = settings.self();
         registry.setMeetingListener(
                 peer -> {
                     rivals.met(registry.enrollment(), peer);
@@ -120,17 +122,7 @@ public final class Joining {
     }
 
     private Enrollment readEnrollment() throws NodeStartException {
-        List<MemberRecord> configuredMembers =
-                settings.members().stream()
-                        .map(
-                                member ->
-                                        new MemberRecord(
-                                                member.id(),
-                                                "",
-                                                0,
-                                                member.raftAddress(),
-                                                member.clientAddress()))
-                        .toList();
+        List<MemberRecord> configuredMembers = settings.memberRecords();
         Enrollment newEnrollment =
                 new Enrollment(State.EMPTY, Enrollment.randomId(), "", configuredMembers);
         Optional<Enrollment> saved = savedEnrollment();
@@ -164,14 +156,7 @@ public final class Joining {
      */
     private Enrollment legacyEnrollment(Enrollment newEnrollment) {
         String self = settings.nodeId();
-        List<MemberRecord> members =
-                newEnrollment.members().stream()
-                        .map(
-                                member ->
-                                        member.id().equals(self)
-                                                ? member.withDisk(newEnrollment.disk())
-                                                : member)
-                        .toList();
+        List<MemberRecord> members = newEnrollment.membersWithDisk(self, newEnrollment.disk());
         // Only one member generates the cluster id, so that all agree on it.
         String clusterId = Bootstrap.isInviter(self, newEnrollment) ? Enrollment.randomId() : "";
         return newEnrollment.withState(State.MEMBER, clusterId, members);
@@ -214,7 +199,7 @@ public final class Joining {
             throws NodeStartException {
         if (!registry.enrollment().isMember()) {
             server.init(null);
-            try (Inquiry inquiry = newInquiry()) {
+            try (Inquiry inquiry = new Inquiry(settings, ownMember)) {
                 bootstrap(inquiry, isStopped);
                 if (registry.enrollment().version() > 0) {
                     // The cluster that has added this node would not tell a stranger.
@@ -259,14 +244,12 @@ public final class Joining {
             rivalSearch.shutdown();
             return;
         }
-        try (Inquiry inquiry = newInquiry()) {
+        try (Inquiry inquiry = new Inquiry(settings, ownMember)) {
             for (Answer answer : inquiry.ask(configuredPeers(), registry.own()).values()) {
                 if (!rivalSearch.isShutdown()) {
                     answer.ifIntroduced(registry::checkClusterRelation);
                 }
             }
-        } catch (NodeStartException notAMember) {
-            throw new IllegalStateException(notAMember);
         }
     }
 
@@ -291,7 +274,7 @@ public final class Joining {
         if (!ownEnrollment.isMember() || nodes.isEmpty()) {
             return;
         }
-        try (Inquiry inquiry = newInquiry()) {
+        try (Inquiry inquiry = new Inquiry(settings, ownMember)) {
             successorCheckAnswers =
                     List.copyOf(
                             inquiry.askUntil(
@@ -312,22 +295,18 @@ public final class Joining {
         }
     }
 
-    private Inquiry newInquiry() throws NodeStartException {
-        return new Inquiry(settings, settings.self().peer().getEndpoint());
-    }
-
-    private boolean isAtKnownAddress() throws NodeStartException {
+    private boolean isAtKnownAddress() {
         return ownRecord().isPresent();
     }
 
     /** Returns the member record that matches this node's id, disk and configured address. */
-    private Optional<MemberRecord> ownRecord() throws NodeStartException {
+    private Optional<MemberRecord> ownRecord() {
         Enrollment enrollment = registry.enrollment();
-        String address = settings.self().raftAddress();
+
         return enrollment.members().stream()
                 .filter(member -> member.id().equals(settings.nodeId()))
                 .filter(member -> member.disk().equals(enrollment.disk()))
-                .filter(member -> member.raftAddress().equals(address))
+                .filter(member -> member.raftAddress().equals(ownMember.raftAddress()))
                 .findFirst();
     }
 
@@ -338,35 +317,29 @@ public final class Joining {
      */
     private void confirmNewAddress(BooleanSupplier isStopped) throws NodeStartException {
         BooleanSupplier deadlinePassed = Polling.deadlineIn(ADDRESS_TIMEOUT);
-        try (Inquiry inquiry = newInquiry()) {
+        try (Inquiry inquiry = new Inquiry(settings, ownMember)) {
             while (!isAtKnownAddress()) {
                 for (Answer answer : inquiry.ask(configuredPeers(), registry.own()).values()) {
-                    if (answer.introduction() != null) {
-                        registry.learnMembersOf(answer.introduction());
-                    }
+                    answer.ifIntroduced(registry::learnMembersOf);
                 }
                 if (deadlinePassed.getAsBoolean()) {
-                    throw addressMismatch();
+                    throw StartErrors.addressMismatch(
+                            settings.nodeId(),
+                            ownMember.raftAddress(),
+                            recordedAddress().orElse("no address"));
                 }
                 pause(isStopped);
             }
         }
     }
 
-    private NodeStartException addressMismatch() throws NodeStartException {
-        String id = settings.nodeId();
-        return StartErrors.addressMismatch(
-                id,
-                settings.self().raftAddress(),
-                registry.enrollment()
-                        .member(id)
-                        .map(MemberRecord::raftAddress)
-                        .orElse("no address"));
+    private Optional<String> recordedAddress() {
+        return registry.enrollment().member(settings.nodeId()).map(MemberRecord::raftAddress);
     }
 
     /** Returns this node's peer id in the engine. The node must be a member. */
-    public PeerId self() throws NodeStartException {
-        return ownRecord().map(Peers::of).orElse(settings.self().peer());
+    public PeerId self() {
+        return ownRecord().map(Peers::of).orElse(ownMember.peer());
     }
 
     /**
@@ -390,13 +363,7 @@ public final class Joining {
      */
     public void checkMembers(Set<String> votersInLog) throws NodeStartException {
         if (registry.enrollment().version() == 0) {
-            MemberCheck.check(
-                    settings,
-                    votersInLog,
-                    registry.enrollment()
-                            .member(settings.nodeId())
-                            .map(MemberRecord::raftAddress)
-                            .orElse(""));
+            MemberCheck.check(settings, votersInLog, recordedAddress().orElse(""));
         }
         if (savedEnrollment().isEmpty()) {
             try {
@@ -417,39 +384,38 @@ public final class Joining {
                             .next(
                                     ownEnrollment,
                                     inquiry.ask(configuredAndDiscoveredPeers(), registry.own()));
-            if (step instanceof Step.Join join) {
-                registry.saveAndAdopt(ownEnrollment, join.member());
-            } else if (step instanceof Step.Invite invite) {
-                registry.saveAndAdopt(ownEnrollment, invite.draft());
-                List<String> declining =
-                        Bootstrap.declining(
-                                inquiry.ask(configuredPeers(), registry.invitation()),
-                                invite.draft().cluster());
-                if (!declining.isEmpty()) {
-                    logWait(
-                            "A new cluster needs the permission of all its members: run \"raft-lock bootstrap\" on "
-                                    + String.join(", ", declining));
-                    pause(isStopped);
+            switch (step) {
+                case Step.Join join -> registry.saveAndAdopt(ownEnrollment, join.member());
+                case Step.Invite invite -> {
+                    registry.saveAndAdopt(ownEnrollment, invite.draft());
+                    List<String> declining =
+                            Bootstrap.declining(
+                                    inquiry.ask(configuredPeers(), registry.invitation()),
+                                    invite.draft().cluster());
+                    if (!declining.isEmpty()) {
+                        logAndPause(
+                                "A new cluster needs the permission of all its members: run \"raft-lock bootstrap\" on "
+                                        + String.join(", ", declining),
+                                isStopped);
+                    }
                 }
-            } else if (step instanceof Step.Refuse refusal) {
-                throw StartErrors.lostDisk(settings, refusal.member());
-            } else if (step instanceof Step.Wait wait) {
-                logWait(
-                        "A new cluster needs all its members once: node %s waits for %s"
-                                .formatted(settings.nodeId(), wait.description()));
-                pause(isStopped);
-            } else if (step instanceof Step.AwaitCluster) {
-                logWait(noClusterMessage());
-                pause(isStopped);
-            } else if (step instanceof Step.AwaitAddition addition) {
-                registry.saveAndAdopt(
-                        ownEnrollment,
-                        ownEnrollment.withState(State.WAITING, "", ownEnrollment.members()));
-                logWait(
-                        addition.expectedAddress().isEmpty()
-                                ? notAddedMessage()
-                                : pendingAdditionMessage(addition.expectedAddress()));
-                pause(isStopped);
+                case Step.Refuse refusal -> throw StartErrors.lostDisk(settings, refusal.member());
+                case Step.Wait wait ->
+                        logAndPause(
+                                "A new cluster needs all its members once: node %s waits for %s"
+                                        .formatted(settings.nodeId(), wait.description()),
+                                isStopped);
+                case Step.AwaitCluster _ -> logAndPause(noClusterMessage(), isStopped);
+                case Step.AwaitAddition addition -> {
+                    registry.saveAndAdopt(
+                            ownEnrollment,
+                            ownEnrollment.withState(State.WAITING, "", ownEnrollment.members()));
+                    logAndPause(
+                            addition.expectedAddress().isEmpty()
+                                    ? notAddedMessage()
+                                    : pendingAdditionMessage(addition.expectedAddress()),
+                            isStopped);
+                }
             }
         }
         LOG.info(
@@ -470,24 +436,26 @@ public final class Joining {
                                 : "run \"raft-lock bootstrap\" on every member, or start them once with \"bootstrap: true\"");
     }
 
-    private String pendingAdditionMessage(String expectedAddress) throws NodeStartException {
-        Member self = settings.self();
-        if (!expectedAddress.equals(self.raftAddress())) {
+    private String pendingAdditionMessage(String expectedAddress) {
+        if (!expectedAddress.equals(ownMember.raftAddress())) {
             return "The cluster awaits node %s at %s, not at %s: correct \"members\", or run \"raft-lock members update %s --raft %s\""
                     .formatted(
-                            self.id(),
+                            ownMember.id(),
                             expectedAddress,
-                            self.raftAddress(),
-                            self.id(),
-                            self.raftAddress());
+                            ownMember.raftAddress(),
+                            ownMember.id(),
+                            ownMember.raftAddress());
         }
         return "Node %s waits until its cluster adds it".formatted(settings.nodeId());
     }
 
-    private String notAddedMessage() throws NodeStartException {
-        Member self = settings.self();
+    private String notAddedMessage() {
         return "Node %s is not a member of its cluster yet: add it with \"raft-lock members add %s --raft %s --client %s\""
-                .formatted(self.id(), self.id(), self.raftAddress(), self.clientAddress());
+                .formatted(
+                        ownMember.id(),
+                        ownMember.id(),
+                        ownMember.raftAddress(),
+                        ownMember.clientAddress());
     }
 
     private Map<String, Endpoint> configuredPeers() {
@@ -511,7 +479,7 @@ public final class Joining {
         return nodes;
     }
 
-    private void logWait(String message) {
+    private void logAndPause(String message, BooleanSupplier isStopped) throws NodeStartException {
         onWaiting.run();
         boolean isNew = !message.equals(lastWaitMessage);
         if (isNew || System.nanoTime() - lastLogNanos >= LOG_INTERVAL.toNanos()) {
@@ -519,6 +487,7 @@ public final class Joining {
             lastWaitMessage = message;
             lastLogNanos = System.nanoTime();
         }
+        pause(isStopped);
     }
 
     private void pause(BooleanSupplier isStopped) throws NodeStartException {

@@ -109,7 +109,7 @@ public final class MemberRegistry implements Introductions {
 
     /** Whether the cluster is still waiting for some members to start. */
     boolean awaitsMembers() {
-        return enrollment.version() == 0 || !knowsAllDisks();
+        return enrollment.version() == 0 || !enrollment.knowsAllDisks();
     }
 
     /**
@@ -358,16 +358,11 @@ public final class MemberRegistry implements Introductions {
 
     private boolean belongsToAnotherCluster(Introduction peer) {
         Enrollment peerEnrollment = peer.enrollment();
-        String peerClusterName = peer.group();
-        return !peerClusterName.equals(clusterName)
+        return !peer.group().equals(clusterName)
                 || (knowsCluster()
                         && !peerEnrollment.cluster().isEmpty()
                         && peerEnrollment.isMember()
                         && !peerEnrollment.cluster().equals(enrollment.cluster()));
-    }
-
-    private boolean knowsAllDisks() {
-        return enrollment.members().stream().noneMatch(member -> member.disk().isEmpty());
     }
 
     private synchronized void learnMembers(long version, List<MemberRecord> members) {
@@ -397,13 +392,7 @@ public final class MemberRegistry implements Introductions {
         String clusterId =
                 enrollment.cluster().isEmpty() ? peerEnrollment.cluster() : enrollment.cluster();
         List<MemberRecord> members =
-                enrollment.members().stream()
-                        .map(
-                                member ->
-                                        member.id().equals(peer.nodeId()) && member.disk().isEmpty()
-                                                ? member.withDisk(peerEnrollment.disk())
-                                                : member)
-                        .toList();
+                enrollment.membersWithDisk(peer.nodeId(), peerEnrollment.disk());
         Enrollment updated = enrollment.withState(State.MEMBER, clusterId, members);
         if (!updated.equals(enrollment)) {
             boolean _ = trySaveAndAdopt(updated);

@@ -9,12 +9,15 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.lock.Membership;
 import io.raftlock.server.lock.MembershipStep;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
+import io.raftlock.server.log.LeaderLog;
 import io.raftlock.server.log.Verdict;
+import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
@@ -64,15 +67,8 @@ public final class MembershipChanger implements AutoCloseable {
         /** Returns the term in which this node leads, or 0. */
         long leaderTerm();
 
-        Membership membership();
-
-        /** Returns the cluster's log format, which all members can read. */
-        int format();
-
         /** Returns the running engine. */
         Node node();
-
-        void propose(long term, Command command, Consumer<Verdict> onVerdict);
 
         /**
          * Transfers leadership to another member, if one takes over before the transfer times out.
@@ -91,6 +87,7 @@ public final class MembershipChanger implements AutoCloseable {
 
     private final GroupSettings settings;
     private final MemberRegistry registry;
+    private final LeaderLog log;
     private final Group group;
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread;
@@ -116,9 +113,15 @@ public final class MembershipChanger implements AutoCloseable {
     private final Map<String, String> lastWaitReasons = new HashMap<>();
 
     public MembershipChanger(
-            GroupSettings settings, MemberRegistry registry, Group group, Replication replication) {
+            GroupSettings settings,
+            MemberRegistry registry,
+            LeaderLog log,
+            Group group,
+            Replication replication)
+            throws NodeStartException {
         this.settings = settings;
         this.registry = registry;
+        this.log = log;
         this.group = group;
         newcomers = new Newcomers(settings, registry);
         additionWatch = new AdditionWatch(replication);
@@ -202,7 +205,7 @@ public final class MembershipChanger implements AutoCloseable {
 
     private void start(MembershipChange change, Consumer<Response> onResponse) {
         long term = group.leaderTerm();
-        Membership current = group.membership();
+        Membership current = log.read(LockStateMachine::membership);
         if (term == 0) {
             onResponse.accept(new Response.NotLeader(""));
             return;
@@ -214,13 +217,11 @@ public final class MembershipChanger implements AutoCloseable {
                                     + " try again when all are up"));
             return;
         }
-        ChangePlan plan = plan(current, change);
-        if (plan instanceof ChangePlan.Refusal refusal) {
-            onResponse.accept(refused(refusal.reason()));
-        } else if (plan instanceof ChangePlan.Next next) {
-            start(term, next, onResponse);
-        } else {
-            onResponse.accept(new Response.ChangeAccepted(current.version()));
+        switch (plan(current, change)) {
+            case ChangePlan.Refusal refusal -> onResponse.accept(refused(refusal.reason()));
+            case ChangePlan.Next next -> start(term, next, onResponse);
+            case ChangePlan.Nothing _ ->
+                    onResponse.accept(new Response.ChangeAccepted(current.version()));
         }
     }
 
@@ -239,7 +240,8 @@ public final class MembershipChanger implements AutoCloseable {
     private void start(long term, ChangePlan.Next next, Consumer<Response> onResponse) {
         Membership newMembership = next.membership();
         if (next.newcomer() != null) {
-            Newcomers.Check check = newcomers.check(next.newcomer(), group.format());
+            Newcomers.Check check =
+                    newcomers.check(next.newcomer(), log.read(LockStateMachine::format));
             if (!check.refusalReason().isEmpty()) {
                 onResponse.accept(refused(check.refusalReason()));
                 return;
@@ -247,7 +249,7 @@ public final class MembershipChanger implements AutoCloseable {
             newMembership = withDisk(newMembership, check.disk());
         }
         LOG.info("The members are changed: {}", newMembership.steps());
-        group.propose(
+        log.propose(
                 term,
                 new Command.SetMembership(newMembership),
                 verdict -> onResponse.accept(response(verdict)));
@@ -257,7 +259,8 @@ public final class MembershipChanger implements AutoCloseable {
         return switch (verdict) {
             case Verdict.Done done ->
                     done.outcome() instanceof Outcome.Done
-                            ? new Response.ChangeAccepted(group.membership().version())
+                            ? new Response.ChangeAccepted(
+                                    log.read(LockStateMachine::membership).version())
                             : refused("the membership has just changed: check it, and try again");
             case Verdict.NotLeader _ -> new Response.NotLeader("");
             case Verdict.Busy _ ->
@@ -273,16 +276,12 @@ public final class MembershipChanger implements AutoCloseable {
     /** Returns the voters that answer and, except for {@code exemptId}, are not stalled. */
     private Set<String> workingVoterIds(Membership current, String exemptId) {
         List<String> stalled = group.stalledVoters();
-        try {
-            List<PeerId> alivePeers = group.node().listAlivePeers();
-            return current.voters().stream()
-                    .filter(voter -> alivePeers.contains(Peers.of(voter)))
-                    .map(MemberRecord::id)
-                    .filter(id -> id.equals(exemptId) || !stalled.contains(id))
-                    .collect(Collectors.toSet());
-        } catch (IllegalStateException notLeader) {
-            return Set.of();
-        }
+        List<PeerId> alivePeers = NodeInternals.aliveVoters(group.node());
+        return current.voters().stream()
+                .filter(voter -> alivePeers.contains(Peers.of(voter)))
+                .map(MemberRecord::id)
+                .filter(id -> id.equals(exemptId) || !stalled.contains(id))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the membership with the disk id set in its first step, which must be an addition. */
@@ -311,7 +310,7 @@ public final class MembershipChanger implements AutoCloseable {
     /** Checks this node's client address and, on the leader, works on the next pending step. */
     private void advance() {
         long term = group.leaderTerm();
-        Membership current = group.membership();
+        Membership current = log.read(LockStateMachine::membership);
         // Skip the address check during log replay, when the state may contain outdated addresses.
         if (current.isKnown() && current.version() >= registry.enrollment().version()) {
             addressGuard.check(group.members());
@@ -333,7 +332,7 @@ public final class MembershipChanger implements AutoCloseable {
                 System.nanoTime());
         // Append an entry that carries only a timestamp. Without a new entry, the engine may never
         // notice that a new member has caught up.
-        group.propose(term, new Command.Stamp(), verdict -> {});
+        log.propose(term, new Command.Stamp(), verdict -> {});
         // With a short log, as after a restore, the full margin would give an empty node a vote. It
         // knows no members yet, so it could not be elected, and 0.5.0 would refuse every candidate.
         Node engine = group.node();
@@ -355,13 +354,13 @@ public final class MembershipChanger implements AutoCloseable {
     private void proposeInitialMembership(long term) {
         Enrollment enrollment = registry.enrollment();
         boolean isComplete =
-                enrollment.members().stream().noneMatch(member -> member.disk().isEmpty())
+                enrollment.knowsAllDisks()
                         && Set.copyOf(voters())
                                 .equals(
                                         enrollment.members().stream()
                                                 .map(Peers::of)
                                                 .collect(Collectors.toSet()));
-        if (isComplete && group.format() >= Snapshot.MEMBERSHIP_FORMAT) {
+        if (isComplete && log.read(LockStateMachine::format) >= Snapshot.MEMBERSHIP_FORMAT) {
             propose(
                     term,
                     Membership.of(
@@ -374,14 +373,7 @@ public final class MembershipChanger implements AutoCloseable {
         return settings.members().stream()
                 .filter(configured -> configured.id().equals(member.id()))
                 .findFirst()
-                .map(
-                        configured ->
-                                new MemberRecord(
-                                        member.id(),
-                                        member.disk(),
-                                        member.incarnation(),
-                                        member.raftAddress(),
-                                        configured.clientAddress()))
+                .map(configured -> member.withClientAddress(configured.clientAddress()))
                 .orElse(member);
     }
 
@@ -390,7 +382,7 @@ public final class MembershipChanger implements AutoCloseable {
     }
 
     private void propose(long term, Membership next) {
-        group.propose(term, new Command.SetMembership(next), verdict -> {});
+        log.propose(term, new Command.SetMembership(next), verdict -> {});
     }
 
     /**
@@ -437,7 +429,8 @@ public final class MembershipChanger implements AutoCloseable {
         }
         String disk = introduction.enrollment().disk();
         String obstacle =
-                newcomers.formatObstacle(member.id(), member.raftAddress(), group.format());
+                newcomers.formatObstacle(
+                        member.id(), member.raftAddress(), log.read(LockStateMachine::format));
         if (!obstacle.isEmpty()) {
             logWait(member, obstacle);
         } else if (member.disk().isEmpty()) {

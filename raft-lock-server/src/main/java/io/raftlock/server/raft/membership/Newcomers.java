@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.server.lock.MemberRecord;
 import io.raftlock.server.raft.Member;
+import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.Polling;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Contacts nodes that are being added or have been removed. Connects on demand, even after {@link
@@ -25,11 +27,13 @@ final class Newcomers implements AutoCloseable {
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
 
     private final GroupSettings settings;
+    private final Member self;
     private final MemberRegistry registry;
     private @Nullable Inquiry inquiry;
 
-    Newcomers(GroupSettings settings, MemberRegistry registry) {
+    Newcomers(GroupSettings settings, MemberRegistry registry) throws NodeStartException {
         this.settings = settings;
+        self = settings.self();
         this.registry = registry;
     }
 
@@ -57,41 +61,31 @@ final class Newcomers implements AutoCloseable {
                     "the node at %s is %s, not %s: correct the id or the address"
                             .formatted(member.raft(), introduction.nodeId(), member.id()));
         }
-        if (introduction.enrollment().state() == State.EMPTY) {
+        Enrollment enrollment = introduction.enrollment();
+        if (enrollment.state() == State.EMPTY) {
             return refused(
                     "%s has not found the cluster yet: check that its \"members\" includes a running member, and try again"
                             .formatted(member.id()));
         }
-        if (introduction.enrollment().state() != State.WAITING) {
+        if (enrollment.state() != State.WAITING) {
             return refused(
                     "%s at %s already has cluster data: start it with an empty data directory"
                             .formatted(member.id(), member.raft()));
         }
-        String raftAddress =
-                introduction
-                        .enrollment()
-                        .member(member.id())
-                        .map(MemberRecord::raftAddress)
-                        .orElse("");
+        Optional<MemberRecord> configured = enrollment.member(member.id());
+        String raftAddress = configured.map(MemberRecord::raftAddress).orElse("");
         if (!raftAddress.equals(member.raft())) {
             return refused(
                     "%s has the raft address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), raftAddress, member.raft()));
         }
-        String clientAddress =
-                introduction
-                        .enrollment()
-                        .member(member.id())
-                        .map(MemberRecord::clientAddress)
-                        .orElse("");
+        String clientAddress = configured.map(MemberRecord::clientAddress).orElse("");
         if (!clientAddress.isEmpty() && !clientAddress.equalsIgnoreCase(member.client())) {
             return refused(
                     "%s has the client address %s in its own \"members\", not %s: use the same in both"
                             .formatted(member.id(), clientAddress, member.client()));
         }
-        return new Check(
-                formatObstacle(member.id(), member.raft(), format),
-                introduction.enrollment().disk());
+        return new Check(formatObstacle(member.id(), member.raft(), format), enrollment.disk());
     }
 
     private boolean isSearching(MemberAddresses member) {
@@ -128,17 +122,9 @@ final class Newcomers implements AutoCloseable {
 
     private Inquiry inquiry() {
         if (inquiry == null) {
-            inquiry = new Inquiry(settings, Peers.endpoint(ownAddress()));
+            inquiry = new Inquiry(settings, self);
         }
         return inquiry;
-    }
-
-    private String ownAddress() {
-        return settings.members().stream()
-                .filter(member -> member.id().equals(settings.nodeId()))
-                .map(Member::raftAddress)
-                .findFirst()
-                .orElseThrow();
     }
 
     @Override
