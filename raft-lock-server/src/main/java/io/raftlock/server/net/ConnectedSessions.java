@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** The sessions connected to this node while it is the leader. For use by any thread. */
 final class ConnectedSessions implements LastHeard {
@@ -109,25 +108,12 @@ final class ConnectedSessions implements LastHeard {
         return presence == null ? null : presence.connection();
     }
 
-    /** Adds a push for the next flush of the session's connection, if it has one. */
-    void push(SessionId session, Response response, PendingFlushes flushes) {
-        ClientConnection connection = connectionOf(session);
-        if (connection != null) {
-            connection.add(new ResponseFrame(ResponseFrame.PUSH, response));
-            flushes.add(connection);
-        }
-    }
-
-    /**
-     * Queues a recall (a request to give up a hold) if the session has a connection.
-     *
-     * @param flush flushes the connection, immediately or as part of a batch
-     */
-    void recall(SessionId session, Response.Recall recall, Consumer<ClientConnection> flush) {
+    /** Sends a recall (a request to give up a hold) at once, if the session has a connection. */
+    void recall(SessionId session, Response.Recall recall) {
         ClientConnection connection = connectionOf(session);
         if (connection != null) {
             connection.add(new ResponseFrame(ResponseFrame.PUSH, recall));
-            flush.accept(connection);
+            connection.flushNow();
         }
     }
 }

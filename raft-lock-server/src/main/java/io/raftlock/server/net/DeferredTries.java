@@ -86,8 +86,7 @@ final class DeferredTries {
         for (Grant hold : attempt.cachedHolds) {
             sessions.recall(
                     hold.claim().session(),
-                    new Response.Recall(hold.claim().number(), hold.token(), 0, ""),
-                    ClientConnection::flushNow);
+                    new Response.Recall(hold.claim().number(), hold.token(), 0, ""));
         }
         connection.schedule(() -> resume(attempt), MAX_WAIT_MILLIS);
         return true;

@@ -90,14 +90,13 @@ public final class FrontEnd {
      */
     public RelayHost enableRelays(int maxStreams, BufferBudget budget) {
         // The node with the socket counts the refusals.
-        Relays enabled =
+        relays =
                 new Relays(
                         router.routes(),
                         budget,
                         maxStreams,
                         (channel, onIdentified) -> open(channel, () -> {}, onIdentified));
-        relays = enabled;
-        return enabled;
+        return relays;
     }
 
     /**
@@ -129,9 +128,8 @@ public final class FrontEnd {
     }
 
     private void announceTerm(long term) {
-        Relays current = relays;
-        if (current != null) {
-            current.lead(term);
+        if (relays != null) {
+            relays.lead(term);
         }
     }
 
@@ -140,28 +138,23 @@ public final class FrontEnd {
         switch (notice) {
             case Notice.SessionStarted _ -> {}
             case Notice.SessionEnded ended -> sessionEnded(ended);
-            case Notice.WaiterGranted granted -> waiterGranted(granted);
-            case Notice.WaiterRefused refused -> waiterRefused(refused);
-            case Notice.HoldEnded ended -> holdEnded(ended);
-            case Notice.HoldRecalled recalled -> holdRecalled(recalled);
+            case Notice.WaiterGranted granted ->
+                    waitEnded(granted.session(), granted.number(), router.locks().granted(granted));
+            case Notice.WaiterRefused refused ->
+                    waitEnded(refused.session(), refused.number(), router.locks().refused(refused));
+            case Notice.HoldEnded ended ->
+                    push(
+                            ended.session(),
+                            new Response.HoldEnded(ended.number(), ended.token(), ended.reason()));
+            case Notice.HoldRecalled recalled ->
+                    push(recalled.session(), answers.recall(recalled.recall(), recalled.reason()));
         }
     }
 
     void sessionEnded(Notice.SessionEnded ended) {
-        sessions.push(
-                ended.session(),
-                new Response.SessionEnded(ended.session(), ended.reason()),
-                flushes);
+        push(ended.session(), new Response.SessionEnded(ended.session(), ended.reason()));
         sessions.ended(ended.session(), ended.reason());
         router.locks().times().sessionEnded(ended.session());
-    }
-
-    private void waiterGranted(Notice.WaiterGranted granted) {
-        waitEnded(granted.session(), granted.number(), router.locks().granted(granted));
-    }
-
-    private void waiterRefused(Notice.WaiterRefused refused) {
-        waitEnded(refused.session(), refused.number(), router.locks().refused(refused));
     }
 
     /**
@@ -171,23 +164,17 @@ public final class FrontEnd {
     private void waitEnded(SessionId session, long number, Response push) {
         List<ClientConnection> gateways = uncollected.gatewaysOf(session, number);
         if (gateways.isEmpty()) {
-            sessions.push(session, push, flushes);
+            push(session, push);
         }
         gateways.forEach(gateway -> answers.add(gateway, ResponseFrame.PUSH, push));
     }
 
-    private void holdEnded(Notice.HoldEnded ended) {
-        sessions.push(
-                ended.session(),
-                new Response.HoldEnded(ended.number(), ended.token(), ended.reason()),
-                flushes);
-    }
-
-    private void holdRecalled(Notice.HoldRecalled recalled) {
-        sessions.recall(
-                recalled.session(),
-                answers.recall(recalled.recall(), recalled.reason()),
-                flushes::add);
+    /** Queues a push for the session's connection, if it has one. */
+    private void push(SessionId session, Response response) {
+        ClientConnection connection = sessions.connectionOf(session);
+        if (connection != null) {
+            answers.add(connection, ResponseFrame.PUSH, response);
+        }
     }
 
     /**

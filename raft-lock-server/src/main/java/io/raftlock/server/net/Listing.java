@@ -49,8 +49,8 @@ record Listing(
         if (startAfter < 0) {
             return staleCursor();
         }
-        int limit = request.most();
-        Page<LockSummary> page = Page.ofLocks(limit);
+
+        Page<LockSummary> page = Page.ofLocks(request.most());
         OptionalLong next =
                 LockScan.read(startAfter, this::visit)
                         .offer(visibleWithPrefix(request.prefix()), page::add);
@@ -61,9 +61,9 @@ record Listing(
     Response waits(Request.DescribeWaits request) {
         Page<LockSummary> page = Page.ofLocks(Integer.MAX_VALUE);
         Predicate<LockName> isVisible = visibleWithPrefix(request.prefix());
-        Predicate<LockSummary> addToPage = page::add;
+
         boolean isComplete =
-                read(inventory -> inventory.awaited(isVisible, MAX_HOLDERS_OR_WAITERS, addToPage));
+                read(inventory -> inventory.awaited(isVisible, MAX_HOLDERS_OR_WAITERS, page::add));
         return new Response.Waits(clockMillis, page.items(), isComplete);
     }
 
@@ -76,8 +76,8 @@ record Listing(
 
     /** Returns a page of stored entries: latches, resized semaphores and reservations. */
     Response stored(Request.ListStored request) {
-        int limit = request.most();
-        StoredScan scan = new StoredScan(limit);
+
+        StoredScan scan = new StoredScan(request.most());
         String cursor =
                 scan.run(
                         user,
@@ -104,8 +104,8 @@ record Listing(
         boolean mayInspectAll = user.may(Right.Action.INSPECT, "");
         Predicate<SessionSummary> isHidden =
                 session -> !mayInspectAll && !session.user().equals(user.name());
-        int limit = request.most();
-        Page<SessionSummary> page = Page.ofSessions(limit);
+
+        Page<SessionSummary> page = Page.ofSessions(request.most());
         // Skips hidden sessions, and returns false only when the page is full.
         Predicate<SessionSummary> addToPage = isHidden.or(page::add);
         OptionalLong next =

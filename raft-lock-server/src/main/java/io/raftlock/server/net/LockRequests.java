@@ -126,8 +126,7 @@ final class LockRequests {
         } else if (command.request() instanceof Request.Acquire acquire) {
             acquire(connection, callId, command, acquire);
         } else if (command.request() instanceof Request.Transact transact) {
-            List<LockName> keysToAcquire = transact.transaction().taken();
-            transact(connection, callId, command, keysToAcquire);
+            transact(connection, callId, command, transact.transaction().taken());
         } else {
             memory.offer(command, verdict -> answer(connection, callId, command, verdict));
         }

@@ -191,8 +191,7 @@ final class MemoryGuard {
         }
         if (command.request() instanceof Request.Transact transact) {
             long bytes = 0;
-            List<LockName> keysToAcquire = transact.transaction().taken();
-            for (LockName name : keysToAcquire) {
+            for (LockName name : transact.transaction().taken()) {
                 bytes += bytes(name) + KeyTransaction.MAX_VALUE_BYTES;
             }
             return bytes;

@@ -247,20 +247,32 @@ public final class RequestRouter {
                             callId,
                             () -> sessionCalls.keepAlive(connection, frame, keepAlive));
             case Request.FirstAttempt(Request.Transact transact) -> {
-                if (checkLeader(connection, callId)
-                        && sessionCalls.checkAttached(connection, callId, transact.session())) {
+                if (checkAttachedToLeader(connection, callId, transact.session())) {
                     keys.firstAttempt(connection, callId, transact);
                 }
             }
             case Request.ReadVersions read -> {
-                if (checkLeader(connection, callId)
-                        && sessionCalls.checkAttached(connection, callId, read.session())) {
+                if (checkAttachedToLeader(connection, callId, read.session())) {
                     keys.readVersions(connection, callId, read);
                 }
             }
-            case Request.InUse inUse -> routeInUse(connection, callId, inUse);
-            case Request.CallerLeft left -> routeCallerLeft(connection, callId, left);
-            case Request.Numbered numbered -> routeNumbered(connection, callId, numbered);
+            case Request.InUse inUse -> {
+                if (checkAttachedToLeader(connection, callId, inUse.session())) {
+                    locks.inUse(inUse);
+                    connection.send(callId, new Response.Done());
+                }
+            }
+            case Request.CallerLeft left -> {
+                if (checkAttachedToLeader(connection, callId, left.session())) {
+                    answers.uncollectedAcquires().callerLeft(connection, left);
+                    connection.send(callId, new Response.Done());
+                }
+            }
+            case Request.Numbered numbered -> {
+                if (checkAttachedToLeader(connection, callId, numbered.session())) {
+                    locks.handle(connection, callId, numbered);
+                }
+            }
 
             // Queries, whose results are limited to what the caller may inspect.
             case Request.Describe query ->
@@ -313,30 +325,6 @@ public final class RequestRouter {
         }
     }
 
-    private void routeNumbered(ClientConnection connection, long callId, Request.Numbered request) {
-        if (checkLeader(connection, callId)
-                && sessionCalls.checkAttached(connection, callId, request.session())) {
-            locks.handle(connection, callId, request);
-        }
-    }
-
-    private void routeInUse(ClientConnection connection, long callId, Request.InUse request) {
-        if (checkLeader(connection, callId)
-                && sessionCalls.checkAttached(connection, callId, request.session())) {
-            locks.inUse(request);
-            connection.send(callId, new Response.Done());
-        }
-    }
-
-    private void routeCallerLeft(
-            ClientConnection connection, long callId, Request.CallerLeft request) {
-        if (checkLeader(connection, callId)
-                && sessionCalls.checkAttached(connection, callId, request.session())) {
-            answers.uncollectedAcquires().callerLeft(connection, request);
-            connection.send(callId, new Response.Done());
-        }
-    }
-
     private void inspect(
             ClientConnection connection,
             RequestFrame frame,
@@ -372,5 +360,12 @@ public final class RequestRouter {
             connection.send(callId, answers.notLeader());
         }
         return isLeading;
+    }
+
+    /** Returns whether this node leads and the session is attached, and answers the call if not. */
+    private boolean checkAttachedToLeader(
+            ClientConnection connection, long callId, SessionId session) {
+        return checkLeader(connection, callId)
+                && sessionCalls.checkAttached(connection, callId, session);
     }
 }

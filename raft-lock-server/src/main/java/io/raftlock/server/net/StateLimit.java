@@ -15,15 +15,16 @@ public final class StateLimit {
      * and the garbage collector.
      */
     public static long ofOwnHeap() {
-        return percentOfAvailableHeap(Runtime.getRuntime().maxMemory(), 40);
+        return percentOfAvailableHeap(40);
     }
 
     /** Returns the limit of a node that runs inside an application. */
     public static long ofSharedHeap() {
-        return percentOfAvailableHeap(Runtime.getRuntime().maxMemory(), 10);
+        return percentOfAvailableHeap(10);
     }
 
-    private static long percentOfAvailableHeap(long heapBytes, int percent) {
+    private static long percentOfAvailableHeap(int percent) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
         return Math.max(MIN_BYTES, (heapBytes - BASE_BYTES) / 100 * percent);
     }
 }
