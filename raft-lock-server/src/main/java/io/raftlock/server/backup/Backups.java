@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -26,6 +25,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Serves backups to operators in parts. Each backup is spooled to a file in the data directory. The
@@ -55,7 +55,6 @@ public final class Backups implements AutoCloseable {
     private final String cluster;
     private final ReplicatedLog log;
     private final SpoolFile.Location location;
-    private final Clock clock;
     private final long maxIdleNanos;
     private final Map<Long, SpoolFile> openFiles = new LinkedHashMap<>();
     private final ScheduledThreadPoolExecutor executor =
@@ -76,7 +75,7 @@ public final class Backups implements AutoCloseable {
         this.cluster = cluster;
         this.log = log;
         this.location = location;
-        this.clock = Clock.systemUTC();
+
         this.maxIdleNanos = maxIdle.toNanos();
     }
 
@@ -85,22 +84,17 @@ public final class Backups implements AutoCloseable {
      * everything committed before the request.
      */
     public void read(Request.ReadBackup request, Consumer<Response> responder) {
-        Optional<Instant> lossTime = log.timeSinceDataLoss().map(clock.instant()::minus);
+        Optional<Instant> lossTime = log.timeSinceDataLoss().map(Instant.now()::minus);
         if (request.backup() != 0) {
-            runOnBackupThread(
-                    () -> responder.accept(readPart(request.backup(), request.offset())),
-                    responder);
+            runOnBackupThread(() -> readPart(request.backup(), request.offset()), responder);
         } else if (lossTime.isPresent() && request.offset() == FROM_MEMORY) {
-            runOnBackupThread(
-                    () -> responder.accept(startBackup(lossTime.get(), fallbackLocation())),
-                    responder);
+            runOnBackupThread(() -> startBackup(lossTime.get(), fallbackLocation()), responder);
         } else if (log.isLeading()) {
             log.confirmLeadership(
                     isConfirmed -> {
                         if (isConfirmed) {
                             runOnBackupThread(
-                                    () -> responder.accept(startBackup(clock.instant(), location)),
-                                    responder);
+                                    () -> startBackup(Instant.now(), location), responder);
                         } else {
                             responder.accept(new Response.NotLeader(""));
                         }
@@ -110,9 +104,9 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private void runOnBackupThread(Runnable task, Consumer<Response> responder) {
+    private void runOnBackupThread(Supplier<Response> task, Consumer<Response> responder) {
         try {
-            executor.execute(task);
+            executor.execute(() -> responder.accept(task.get()));
         } catch (RejectedExecutionException stopping) {
             responder.accept(new Response.NotLeader(""));
         }

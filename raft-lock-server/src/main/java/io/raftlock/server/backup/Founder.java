@@ -30,10 +30,9 @@ import java.util.Optional;
 public final class Founder implements AutoCloseable {
     private final NodeConfig config;
     private final OfflineDirectory directory;
-    private final int formatLimit;
 
-    private Founder(NodeConfig config, int formatLimit, OfflineDirectory directory) {
-        this.formatLimit = formatLimit;
+    private Founder(NodeConfig config, OfflineDirectory directory) {
+
         this.config = config;
         this.directory = directory;
     }
@@ -46,9 +45,7 @@ public final class Founder implements AutoCloseable {
     public static Founder open(NodeConfig config) throws NodeStartException {
         Engine.prepareStorage(config.dataDir());
         return new Founder(
-                config,
-                config.formatLimit(),
-                OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
+                config, OfflineDirectory.open(config.dataDir(), config.cluster(), config.nodeId()));
     }
 
     /**
@@ -129,7 +126,7 @@ public final class Founder implements AutoCloseable {
                         copy,
                         epochBase,
                         FirstFiles.INDEX,
-                        Math.max(copy.format(), formatLimit),
+                        Math.max(copy.format(), config.formatLimit()),
                         membership(founding.disk()),
                         graceMillis);
         return directory.replace(

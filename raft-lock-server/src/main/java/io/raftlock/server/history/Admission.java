@@ -6,7 +6,7 @@ import io.raftlock.server.history.Allowance.Verdict;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Decides whether an ended hold is stored in the history, and in which {@link Space} (a partition
@@ -42,7 +42,7 @@ final class Admission {
      * For each lock whose hold was lost, the lowest fencing token that its next hold can have.
      * Keyed by the hash of the lock's name.
      */
-    private final Map<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
+    private final SequencedMap<Long, Long> nextTokenAfterLoss = new LinkedHashMap<>();
 
     private final TokenBucket shortBudget = new TokenBucket(SHORT_PER_SECOND);
     private final TokenBucket busyBudget = new TokenBucket(BUSY_SHORT_PER_SECOND);
@@ -84,10 +84,9 @@ final class Admission {
      */
     private boolean trackLoss(long hash, HoldRecord hold) {
         if (hold.outcome().isLoss()) {
-            nextTokenAfterLoss.remove(hash);
-            nextTokenAfterLoss.put(hash, hold.firstTokenAfter());
+            nextTokenAfterLoss.putLast(hash, hold.firstTokenAfter());
             if (nextTokenAfterLoss.size() > MAX_TRACKED_LOSSES) {
-                nextTokenAfterLoss.remove(nextTokenAfterLoss.keySet().iterator().next());
+                nextTokenAfterLoss.pollFirstEntry();
             }
             return true;
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -115,11 +116,9 @@ final class BusyLocks {
     }
 
     private static void prune(Map<String, Counts> table) {
-        long grants = threshold(table.values().stream().mapToLong(each -> each.grants).toArray());
-        long failedTries =
-                threshold(table.values().stream().mapToLong(each -> each.failedTries).toArray());
-        long waitedMillis =
-                threshold(table.values().stream().mapToLong(each -> each.waitedMillis).toArray());
+        long grants = threshold(table, each -> each.grants);
+        long failedTries = threshold(table, each -> each.failedTries);
+        long waitedMillis = threshold(table, each -> each.waitedMillis);
         table.values()
                 .removeIf(
                         each ->
@@ -128,9 +127,9 @@ final class BusyLocks {
                                         && each.waitedMillis <= waitedMillis);
     }
 
-    /** Returns a value that at most {@link #KEPT_NAMES} of the values exceed. */
-    private static long threshold(long[] values) {
-        Arrays.sort(values);
+    /** Returns a value that at most {@link #KEPT_NAMES} of the counts exceed by this measure. */
+    private static long threshold(Map<String, Counts> table, ToLongFunction<Counts> measure) {
+        long[] values = table.values().stream().mapToLong(measure).sorted().toArray();
         return values[values.length - 1 - KEPT_NAMES];
     }
 

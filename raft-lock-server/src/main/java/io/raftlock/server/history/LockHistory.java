@@ -177,8 +177,7 @@ public final class LockHistory implements AutoCloseable {
     private CompletableFuture<Response> rank(
             BusyLocks counts, Request.ListBusiest listRequest, Predicate<String> isVisible) {
         Predicate<String> filter = isVisible.and(name -> name.startsWith(listRequest.prefix()));
-        int requestedLimit = listRequest.most();
-        int limit = Math.clamp(requestedLimit, 1, MAX_BUSIEST_LOCKS);
+        int limit = Math.clamp(listRequest.most(), 1, MAX_BUSIEST_LOCKS);
         return submit(
                 () ->
                         new Response.Busiest(

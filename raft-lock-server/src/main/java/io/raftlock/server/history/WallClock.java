@@ -44,7 +44,7 @@ final class WallClock {
 
     private void trim() {
         if (offsets.size() > MAX_OFFSETS) {
-            offsets.remove(offsets.firstKey());
+            offsets.pollFirstEntry();
         }
     }
 

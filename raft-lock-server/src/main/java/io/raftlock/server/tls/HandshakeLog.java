@@ -62,8 +62,7 @@ final class HandshakeLog {
         if (lastLoggedNanos != null && now - lastLoggedNanos < REPEAT_INTERVAL_NANOS) {
             return false;
         }
-        loggedNanos.remove(line);
-        loggedNanos.put(line, now);
+        loggedNanos.putLast(line, now);
         if (loggedNanos.size() > MAX_REMEMBERED_LINES) {
             loggedNanos.pollFirstEntry();
         }

@@ -4,9 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,7 +14,7 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
     static final long STALL_SECONDS = 30;
 
     private final ConnectionLog log;
-    private @Nullable Future<?> timer;
+    private Runnable stopTimer = () -> {};
 
     public Backpressure(ConnectionLog log) {
         this.log = log;
@@ -28,11 +25,13 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
         Channel channel = ctx.channel();
         boolean isWritable = channel.isWritable();
         channel.config().setAutoRead(isWritable);
-        stopTimer();
+        stopTimer.run();
         if (!isWritable && channel.isOpen()) {
-            timer =
-                    ctx.executor()
-                            .schedule(() -> closeStalled(channel), STALL_SECONDS, TimeUnit.SECONDS);
+            stopTimer =
+                    Sockets.schedule(
+                            channel,
+                            () -> closeStalled(channel),
+                            TimeUnit.SECONDS.toMillis(STALL_SECONDS));
         }
         ctx.fireChannelWritabilityChanged();
     }
@@ -43,13 +42,6 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        stopTimer();
-    }
-
-    private void stopTimer() {
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
-        }
+        stopTimer.run();
     }
 }
