@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
@@ -185,7 +186,7 @@ public final class HostedNode {
     }
 
     private boolean isRunning() {
-        return serverFuture.isDone() && !serverFuture.isCompletedExceptionally();
+        return serverFuture.state() == Future.State.SUCCESS;
     }
 
     /**

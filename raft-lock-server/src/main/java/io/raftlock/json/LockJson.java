@@ -137,7 +137,8 @@ public final class LockJson {
         return json.put("metadata", party.metadata()).put("permits", party.permits());
     }
 
-    private static boolean isReservation(LockParty party) {
+    /** Returns whether the party is a reservation, which belongs to no session. */
+    public static boolean isReservation(LockParty party) {
         return party.session().value() == 0;
     }
 }

@@ -193,9 +193,12 @@ public final class RaftLockServer implements AutoCloseable {
     }
 
     private void start() throws NodeStartException {
-        bindClients();
+        listen("client-address", config.clientAddress(), listener::bind);
         if (config.adminAddress().isPresent()) {
-            openAdmin(config.adminAddress().get());
+            listen(
+                    "admin-address",
+                    config.adminAddress().get(),
+                    address -> admin.open(address, pages, tls == null ? null : tls.adminPort()));
         }
         Administrator administrator = new Administrator(config, group, description, backups);
         LockService service =
@@ -257,46 +260,26 @@ public final class RaftLockServer implements AutoCloseable {
                 .ifPresent(address -> LOG.info("Redis clients are served at {}", address));
     }
 
-    private void bindClients() throws NodeStartException {
-        HostPort address = config.clientAddress();
-        try {
-            listener.bind(resolve("client-address", address));
-        } catch (IOException failure) {
-            throw cannotListen("client-address", address, failure);
-        }
-    }
-
-    private void openAdmin(HostPort address) throws NodeStartException {
-        try {
-            admin.open(
-                    resolve("admin-address", address), pages, tls == null ? null : tls.adminPort());
-        } catch (IOException failure) {
-            throw cannotListen("admin-address", address, failure);
-        }
-    }
-
     private void openApi(HostPort address, NodeForGateways node) throws NodeStartException {
         activity = metrics.recordActivity(group.metrics());
         api = new ApiListener(config, new NodeForApi(node, group, activity, lockAges), tls);
-        try {
-            api.open(resolve("api-address", address));
-        } catch (IOException failure) {
-            throw cannotListen("api-address", address, failure);
-        }
+        listen("api-address", address, api::open);
     }
 
     private void openRedis(HostPort address, NodeForGateways node) throws NodeStartException {
         redis = new RedisListener(config, node, tls);
         metrics.register(redis.metrics());
         history.onHoldEnded(redis::holdEnded);
-        try {
-            redis.open(resolve("redis-address", address));
-        } catch (IOException failure) {
-            throw cannotListen("redis-address", address, failure);
-        }
+        listen("redis-address", address, redis::open);
     }
 
-    private static InetSocketAddress resolve(String key, HostPort address)
+    /** Binds one of the node's ports. */
+    private interface Binder {
+        void bind(InetSocketAddress address) throws IOException;
+    }
+
+    /** Binds a port, and reports a failure under the configuration key of its address. */
+    private static void listen(String key, HostPort address, Binder binder)
             throws NodeStartException {
         InetSocketAddress resolved = address.resolve();
         if (resolved.isUnresolved()) {
@@ -304,19 +287,18 @@ public final class RaftLockServer implements AutoCloseable {
                     "%s: %s does not resolve: correct the name, or check DNS"
                             .formatted(key, address));
         }
-        return resolved;
-    }
-
-    private static NodeStartException cannotListen(
-            String key, HostPort address, IOException failure) {
-        return new NodeStartException(
-                "%s: cannot listen on %s: %s (%s)"
-                        .formatted(
-                                key,
-                                address,
-                                BindFailure.remedy(address.resolve()),
-                                failure.getMessage()),
-                failure);
+        try {
+            binder.bind(resolved);
+        } catch (IOException failure) {
+            throw new NodeStartException(
+                    "%s: cannot listen on %s: %s (%s)"
+                            .formatted(
+                                    key,
+                                    address,
+                                    BindFailure.remedy(resolved),
+                                    failure.getMessage()),
+                    failure);
+        }
     }
 
     /** Returns whether the node is the leader or reaches it, with a human-readable description. */

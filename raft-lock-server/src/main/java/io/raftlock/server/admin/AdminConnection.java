@@ -28,14 +28,29 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
 
     private final AdminPages pages;
     private final HttpRules rules;
+    private boolean lacksTls;
 
     AdminConnection(AdminPages pages, HttpRules rules) {
         this.rules = rules;
         this.pages = pages;
     }
 
+    /** Marks a plaintext connection to a port that requires TLS, so that its request is refused. */
+    void markPlaintext() {
+        lacksTls = true;
+    }
+
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpRequest request) {
+        if (lacksTls) {
+            send(
+                    ctx,
+                    text(
+                            HttpResponseStatus.BAD_REQUEST,
+                            "this port accepts only HTTPS: use an https:// URL"),
+                    /* isLast= */ true);
+            return;
+        }
         if (!ctx.channel().isWritable()) {
             CONNECTION_LOG.close(
                     ctx.channel(), "it keeps sending requests without reading the responses");
@@ -47,7 +62,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
         send(ctx, answer(request), rules.isLastRequest());
     }
 
-    static void send(ChannelHandlerContext ctx, FullHttpResponse response, boolean isLast) {
+    private static void send(ChannelHandlerContext ctx, FullHttpResponse response, boolean isLast) {
         HttpUtil.setKeepAlive(response, !isLast);
         ChannelFuture written = ctx.writeAndFlush(response);
         if (isLast) {
@@ -97,7 +112,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpRequest> {
                 health.text());
     }
 
-    static FullHttpResponse text(HttpResponseStatus status, String text) {
+    private static FullHttpResponse text(HttpResponseStatus status, String text) {
         String body = text.endsWith("\n") ? text : text + "\n";
         FullHttpResponse response =
                 new DefaultFullHttpResponse(

@@ -60,8 +60,11 @@ public final class AdminListener implements AutoCloseable {
             return;
         }
         HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);
+        AdminConnection connection = new AdminConnection(pages, rules);
         ChannelHandler tlsDetector =
-                tls == null ? new PlainPort("HTTP port") : tls.entrance(PlaintextRejector::install);
+                tls == null
+                        ? new PlainPort("HTTP port")
+                        : tls.entrance(pipeline -> connection.markPlaintext());
         channel.pipeline()
                 .addLast(
                         tlsDetector,
@@ -71,7 +74,7 @@ public final class AdminListener implements AutoCloseable {
                         // does not count as activity.
                         new FirstRequestTimeout(),
                         new ReadTimeoutHandler(IDLE_SECONDS),
-                        new AdminConnection(pages, rules));
+                        connection);
         BufferMeter.install(
                 BufferBudget.OF_PROCESS,
                 channel,

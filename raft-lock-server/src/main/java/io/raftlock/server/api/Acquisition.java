@@ -114,10 +114,7 @@ final class Acquisition {
         }
         return isGranted
                 .thenCompose(this::settleOrLeaveForRetry)
-                .exceptionally(
-                        failure -> {
-                            throw ApiError.of(failure).asUnknownOutcome();
-                        })
+                .exceptionallyCompose(ApiError::failAsUnknown)
                 .thenApply(keptAlive -> outcome(keptAlive.orElseThrow(this::stillWaitingError)));
     }
 

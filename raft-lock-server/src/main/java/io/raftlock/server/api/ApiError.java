@@ -7,6 +7,7 @@ import io.raftlock.server.wire.HttpRules;
 
 import org.slf4j.LoggerFactory;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** The answer to a request that was refused, or whose outcome is unknown. */
@@ -156,5 +157,10 @@ final class ApiError extends RuntimeException {
             throw error;
         }
         return new Response.Done();
+    }
+
+    /** Fails a step that follows a possible change: see {@link #asUnknownOutcome}. */
+    static <T> CompletableFuture<T> failAsUnknown(Throwable failure) {
+        return CompletableFuture.failedFuture(of(failure).asUnknownOutcome());
     }
 }

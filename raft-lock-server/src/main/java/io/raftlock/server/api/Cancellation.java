@@ -35,7 +35,7 @@ final class Cancellation {
                 .thenCompose(
                         liveAcquires ->
                                 liveAcquires.isEmpty()
-                                        ? reportFailureAsUnknown(cancelAllInAdvance())
+                                        ? cancelAllInAdvance()
                                         : forAll(liveAcquires, this::cancel));
     }
 
@@ -47,7 +47,8 @@ final class Cancellation {
     private CompletableFuture<Void> cancelAllInAdvance() {
         return forAll(candidateNumbers, this::cancelInAdvance)
                 .thenCompose(done -> findLiveAcquires())
-                .thenCompose(liveAcquires -> forAll(liveAcquires, this::cancel));
+                .thenCompose(liveAcquires -> forAll(liveAcquires, this::cancel))
+                .exceptionallyCompose(ApiError::failAsUnknown);
     }
 
     private CompletableFuture<List<RequestNumber>> findLiveAcquires() {
@@ -105,12 +106,5 @@ final class Cancellation {
             Function<RequestNumber, CompletableFuture<Response>> step) {
         return CompletableFuture.allOf(
                 numbers.stream().map(step).toArray(CompletableFuture[]::new));
-    }
-
-    private static CompletableFuture<Void> reportFailureAsUnknown(CompletableFuture<Void> steps) {
-        return steps.exceptionally(
-                failure -> {
-                    throw ApiError.of(failure).asUnknownOutcome();
-                });
     }
 }

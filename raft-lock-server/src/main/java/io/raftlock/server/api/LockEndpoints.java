@@ -143,18 +143,15 @@ final class LockEndpoints {
     private CompletableFuture<ObjectNode> readCurrentHold(
             HttpCaller caller, SessionKey session, HoldKey hold) {
         return gateway.keepAlive(caller, session, List.of(hold.number()))
-                .handle(
-                        (keptAlive, failure) -> {
-                            if (failure != null) {
-                                throw ApiError.of(failure).asUnknownOutcome();
-                            }
-                            return hold.jsonIfHeld(keptAlive)
-                                    .orElseThrow(
-                                            () ->
-                                                    new ApiError(
-                                                            ErrorCode.NOT_HOLDER,
-                                                            "the hold has ended"));
-                        });
+                .exceptionallyCompose(ApiError::failAsUnknown)
+                .thenApply(hold::jsonIfHeld)
+                .thenApply(
+                        json ->
+                                json.orElseThrow(
+                                        () ->
+                                                new ApiError(
+                                                        ErrorCode.NOT_HOLDER,
+                                                        "the hold has ended")));
     }
 
     private CompletableFuture<ObjectNode> release(Call call) {

@@ -3,7 +3,6 @@ package io.raftlock.server.config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -16,19 +15,16 @@ public final class ConfigKey<T> {
     private final Function<String, T> parser;
     private final Optional<T> defaultValue;
     private final String valueDescription;
-    private final Consumer<T> boundsCheck;
 
     private ConfigKey(
             String name,
             Function<String, T> parser,
             Optional<T> defaultValue,
-            String valueDescription,
-            Consumer<T> boundsCheck) {
+            String valueDescription) {
         this.name = name;
         this.parser = parser;
         this.defaultValue = defaultValue;
         this.valueDescription = valueDescription;
-        this.boundsCheck = boundsCheck;
     }
 
     /**
@@ -36,7 +32,7 @@ public final class ConfigKey<T> {
      * invalid text.
      */
     static <T> ConfigKey<T> of(String name, Function<String, T> parser, T defaultValue) {
-        return new ConfigKey<>(name, parser, Optional.of(defaultValue), "", value -> {});
+        return new ConfigKey<>(name, parser, Optional.of(defaultValue), "");
     }
 
     /**
@@ -45,7 +41,7 @@ public final class ConfigKey<T> {
      */
     static <T> ConfigKey<T> required(
             String name, Function<String, T> parser, String valueDescription) {
-        return new ConfigKey<>(name, parser, Optional.empty(), valueDescription, value -> {});
+        return new ConfigKey<>(name, parser, Optional.empty(), valueDescription);
     }
 
     static <T> ConfigKey<Optional<T>> optional(String name, Function<String, T> parser) {
@@ -84,25 +80,22 @@ public final class ConfigKey<T> {
      * in error messages.
      */
     ConfigKey<T> where(Predicate<T> isValid, String description) {
-        Consumer<T> constraint =
-                value -> {
+        Function<String, T> checkingParser =
+                text -> {
+                    T value = parse(text);
                     if (!isValid.test(value)) {
                         throw new ConfigException(
                                 name, "found " + format(value) + ", expected " + description);
                     }
+                    return value;
                 };
-        return new ConfigKey<>(
-                name, parser, defaultValue, valueDescription, boundsCheck.andThen(constraint));
+        return new ConfigKey<>(name, checkingParser, defaultValue, valueDescription);
     }
 
     /** Returns the key of one list entry, such as {@code members[2].id}. */
     ConfigKey<T> at(int index) {
         return new ConfigKey<>(
-                name.replace("[]", "[" + index + "]"),
-                parser,
-                defaultValue,
-                valueDescription,
-                boundsCheck);
+                name.replace("[]", "[" + index + "]"), parser, defaultValue, valueDescription);
     }
 
     /** Returns the name, with dots between levels and {@code []} after the name of a list. */
@@ -125,9 +118,7 @@ public final class ConfigKey<T> {
     }
 
     T parse(String text) {
-        T value = parser.apply(text);
-        boundsCheck.accept(value);
-        return value;
+        return parser.apply(text);
     }
 
     private static String format(Object value) {

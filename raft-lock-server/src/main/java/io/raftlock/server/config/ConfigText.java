@@ -7,7 +7,6 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.StringWriter;
 import java.nio.file.Path;
 
 /** Reads a text file that an operator has written: UTF-8, or UTF-16 with a byte order mark. */
@@ -22,9 +21,7 @@ public final class ConfigText {
     public static String read(Path file) {
         byte[] bytes = UserFile.read(file, 1, problem -> ConfigException.of(file, problem));
         try (Reader in = new UnicodeReader(new ByteArrayInputStream(bytes))) {
-            StringWriter text = new StringWriter();
-            in.transferTo(text);
-            return text.toString();
+            return in.readAllAsString();
         } catch (IOException notText) {
             throw ConfigException.of(
                     file, "is not UTF-8 text: save it as UTF-8, or check the path");

@@ -124,12 +124,13 @@ final class ConfigVariables {
         List<String> warnings = new ArrayList<>();
         List<String> knownNames = KEYS.stream().map(ConfigVariables::nameOf).toList();
         for (String name : variableNames.stream().sorted().toList()) {
-            List<String> similarNames = new ArrayList<>();
-            for (String known : knownNames) {
-                if (startsWithFirstWordOf(name, known) || isTypoOf(name, known)) {
-                    similarNames.add(known);
-                }
-            }
+            List<String> similarNames =
+                    knownNames.stream()
+                            .filter(
+                                    known ->
+                                            startsWithFirstWordOf(name, known)
+                                                    || isTypoOf(name, known))
+                            .toList();
             if (!similarNames.isEmpty()
                     && !similarNames.contains(name)
                     && !isUsedByFile(name)

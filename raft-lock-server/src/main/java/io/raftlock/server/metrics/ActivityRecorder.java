@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -19,7 +18,7 @@ public final class ActivityRecorder implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(Daemons.factory("activity"));
     private final String version;
     private final History history;
-    private final ScheduledFuture<?> samplingTask;
+
     private volatile SortedMap<String, Boolean> peers = Collections.emptySortedMap();
 
     ActivityRecorder(
@@ -40,9 +39,8 @@ public final class ActivityRecorder implements AutoCloseable {
                     peers = group.peers();
                 };
         long intervalMillis = History.INTERVAL.toMillis();
-        samplingTask =
-                scheduler.scheduleWithFixedDelay(
-                        sample, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+                sample, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the activity sampled after the given wall-clock time. Pass 0 for all samples. */
@@ -52,7 +50,7 @@ public final class ActivityRecorder implements AutoCloseable {
 
     @Override
     public void close() {
-        samplingTask.cancel(false);
+
         scheduler.shutdown();
     }
 }

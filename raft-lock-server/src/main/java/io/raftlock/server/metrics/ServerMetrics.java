@@ -29,7 +29,6 @@ import io.raftlock.server.logging.NodeLog;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +40,6 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node. Counted on the apply thread, read by any thread. */
 public final class ServerMetrics implements AutoCloseable {
@@ -64,8 +62,6 @@ public final class ServerMetrics implements AutoCloseable {
     private final ReplicatedLog log;
 
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
-    private final LongSupplier acceptedConnections;
-    private final LongSupplier busyRefusals;
 
     /**
      * Registers all metrics.
@@ -83,8 +79,7 @@ public final class ServerMetrics implements AutoCloseable {
             LongSupplier acceptedConnections,
             LongSupplier busyRefusals) {
         this.log = log;
-        this.acceptedConnections = acceptedConnections;
-        this.busyRefusals = busyRefusals;
+
         for (Outcome.Kind kind : Outcome.Kind.values()) {
             outcomes.put(
                     kind, counter("raftlock.commands", "Commands applied", "outcome", kind.name()));
@@ -98,43 +93,38 @@ public final class ServerMetrics implements AutoCloseable {
                             "kind",
                             kind.name()));
         }
-        gauge(
-                "raftlock.leading",
-                "1 while this node is the leader",
-                log,
-                node -> oneIfLeading(node));
+        gauge("raftlock.leading", "1 while this node is the leader", () -> log.isLeading() ? 1 : 0);
         gauge(
                 "raftlock.has.leader",
                 "1 while this node is the leader or follows one",
-                log,
-                node -> node.leadership().leaderId().isEmpty() ? 0 : 1);
+                () -> log.leadership().leaderId().isEmpty() ? 0 : 1);
         Gauge.builder("raftlock.version", () -> 1)
                 .description("Always 1; the label has the version")
                 .tag("version", VERSION)
                 .register(registry);
-        gauge("raftlock.term", "Current term", log, ReplicatedLog::currentTerm);
-        stateGauge("raftlock.applied.index", "Last log index applied", log, s -> s.appliedIndex());
-        stateGauge("raftlock.sessions", "Open sessions", log, s -> s.sessionCount());
-        stateGauge("raftlock.holds", "Locks held", log, s -> s.holdCount());
-        stateGauge("raftlock.waiters", "Waiting acquires", log, s -> s.waiterCount());
+        gauge("raftlock.term", "Current term", () -> log.currentTerm());
+        stateGauge(
+                "raftlock.applied.index", "Last log index applied", LockStateMachine::appliedIndex);
+        stateGauge("raftlock.sessions", "Open sessions", LockStateMachine::sessionCount);
+        stateGauge("raftlock.holds", "Locks held", LockStateMachine::holdCount);
+        stateGauge("raftlock.waiters", "Waiting acquires", LockStateMachine::waiterCount);
         gauge(
                 "raftlock.disk.free.bytes",
                 "Free space on the disk of the data directory, -1 if unknown",
-                diskFreeBytes,
-                LongSupplier::getAsLong);
-        gauge("raftlock.connections", "Client connections", openConnections, IntSupplier::getAsInt);
+                diskFreeBytes::getAsLong);
+        gauge("raftlock.connections", "Client connections", openConnections::getAsInt);
         functionCounter(
                 "raftlock.connections.accepted",
                 "Client connections since the start, including refused ones",
-                metrics -> metrics.acceptedConnections.getAsLong());
+                acceptedConnections);
         functionCounter(
                 "raftlock.refused.busy",
                 "Requests refused with BUSY since the start",
-                metrics -> metrics.busyRefusals.getAsLong());
+                busyRefusals);
         functionCounter(
                 "raftlock.log.lines.dropped",
                 "Log lines dropped because the log output was too slow",
-                metrics -> (double) NodeLog.QUEUE.dropped());
+                NodeLog.QUEUE::dropped);
         registerLockMetrics();
         registerStoredStateGauges();
         new JvmMemoryMetrics().bindTo(registry);
@@ -146,13 +136,11 @@ public final class ServerMetrics implements AutoCloseable {
         stateGauge(
                 "raftlock.longest.queue",
                 "Waiters of the most contended lock",
-                log,
-                s -> s.longestQueue());
+                LockStateMachine::longestQueue);
         stateGauge(
                 "raftlock.cached.holds",
                 "Locks that clients have cached",
-                log,
-                s -> s.cachedCount());
+                LockStateMachine::cachedCount);
         histogram(
                 "raftlock_acquire_seconds",
                 "Time from the arrival of an acquire to its grant, on the leader",
@@ -168,8 +156,7 @@ public final class ServerMetrics implements AutoCloseable {
         gauge(
                 "raftlock.list.read.longest.seconds",
                 "Longest time that a list request has blocked the state machine since startup",
-                longestListReadNanos,
-                nanos -> nanos.doubleValue() / 1e9);
+                () -> longestListReadNanos.doubleValue() / 1e9);
         for (EndReason reason : List.of(EndReason.SESSION_EXPIRED, EndReason.SESSION_CLOSED)) {
             String help = "Sessions that ended while this node was the leader";
             String label = reason.name().replace("SESSION_", "");
@@ -196,8 +183,7 @@ public final class ServerMetrics implements AutoCloseable {
         stateGauge(
                 "raftlock.state.bytes",
                 "Estimated heap usage of the state",
-                log,
-                s -> s.footprintBytes());
+                LockStateMachine::footprintBytes);
     }
 
     /** Registers the gauge for the state's heap limit. */
@@ -205,8 +191,7 @@ public final class ServerMetrics implements AutoCloseable {
         gauge(
                 "raftlock.state.limit.bytes",
                 "Limit on the state's heap usage, enforced while this node is the leader",
-                bytes,
-                Long::doubleValue);
+                () -> bytes);
     }
 
     /** Registers the counter of log entries that the lock history has dropped. */
@@ -214,7 +199,7 @@ public final class ServerMetrics implements AutoCloseable {
         functionCounter(
                 "raftlock.history.dropped.entries",
                 "Log entries that the history could not record",
-                metrics -> (double) entries.getAsLong());
+                entries);
     }
 
     /** Registers the metrics of another part of the node. */
@@ -243,16 +228,15 @@ public final class ServerMetrics implements AutoCloseable {
         gauge(
                 "raftlock.snapshot.age.seconds",
                 "Age of this node's snapshot, NaN without one",
-                group,
-                GroupMetrics::snapshotAgeSeconds);
+                group::snapshotAgeSeconds);
         functionCounter(
                 "raftlock.snapshots.failed",
                 "Snapshots that could not be written",
-                metrics -> (double) group.failedSnapshots());
+                group::failedSnapshots);
         functionCounter(
                 "raftlock.elections",
                 "Terms in which this node has known a leader",
-                metrics -> (double) group.elections());
+                group::elections);
         registerCollector(() -> reachabilityGauge(group.peers()));
     }
 
@@ -318,7 +302,7 @@ public final class ServerMetrics implements AutoCloseable {
         functionCounter(
                 "raftlock.tls.handshakes.failed",
                 "TLS handshakes that failed since the start",
-                metrics -> (double) failureCount.getAsLong());
+                failureCount);
     }
 
     private Counter counter(String name, String help, String tag, String value) {
@@ -328,59 +312,45 @@ public final class ServerMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    private <T> void gauge(String name, String help, T source, ToDoubleFunction<T> value) {
-        Gauge.builder(name, source, value)
-                .description(help)
-                .strongReference(true)
-                .register(registry);
+    private void gauge(String name, String help, Supplier<Number> value) {
+        Gauge.builder(name, value).description(help).register(registry);
     }
 
     /**
-     * Registers a counter whose value is computed from this object. Micrometer references a
-     * counter's source weakly, so the source must live as long as the registry.
+     * Registers a counter. Micrometer references a counter's source weakly, so this object, which
+     * lives as long as the registry, stands in for it.
      */
-    private void functionCounter(String name, String help, ToDoubleFunction<ServerMetrics> count) {
-        FunctionCounter.builder(name, this, count).description(help).register(registry);
+    private void functionCounter(String name, String help, LongSupplier count) {
+        FunctionCounter.builder(name, this, _ -> (double) count.getAsLong())
+                .description(help)
+                .register(registry);
     }
 
-    private void stateGauge(
-            String name, String help, ReplicatedLog log, Function<LockStateMachine, Number> value) {
-        gauge(name, help, log, node -> node.read(value).doubleValue());
-    }
-
-    private static double oneIfLeading(ReplicatedLog log) {
-        return log.isLeading() ? 1 : 0;
+    private void stateGauge(String name, String help, Function<LockStateMachine, Number> value) {
+        gauge(name, help, () -> log.read(value));
     }
 
     /**
      * Counts the outcomes and notices of an entry. A cancel request that refers to no acquire is
-     * counted as {@code DONE}, and a transaction that creates a Redis key as {@code GRANTED}.
+     * counted as {@code DONE}, and a transaction that creates a Redis key as {@code GRANTED}. Must
+     * be called on the apply thread.
      */
     public void applied(Entry entry, Applied applied) {
-        List<Outcome> outcomesToCount = new ArrayList<>(applied.outcomes());
-        for (int i = 0; i < outcomesToCount.size(); i++) {
+        for (int i = 0; i < applied.outcomes().size(); i++) {
+            Outcome outcome = applied.outcomes().get(i);
+            Outcome.Kind kind = outcome.kind();
             // A cancel request that refers to no acquire only consumes its own request number. Such
             // a request is sent, for example, when an HTTP caller fetches its grant.
-            if (outcomesToCount.get(i) instanceof Outcome.Cancelled
+            if (outcome instanceof Outcome.Cancelled
                     && !(entry.commands().get(i).request() instanceof Request.CancelAcquire cancel
                             && cancel.acquireNumber() != 0)) {
-                outcomesToCount.set(i, new Outcome.Done());
-            } else if (outcomesToCount.get(i) instanceof Outcome.Transacted transacted
+                kind = Outcome.Kind.DONE;
+            } else if (outcome instanceof Outcome.Transacted transacted
                     && transacted.result().hasTaken()) {
-                // The transaction created a Redis key. The zeros are placeholders, because only the
-                // kind of outcome is counted.
-                outcomesToCount.set(i, new Outcome.Granted(0, 0));
+                kind = Outcome.Kind.GRANTED;
             }
+            increment(outcomes.get(kind));
         }
-        applied(new Applied(outcomesToCount, applied.notices()));
-    }
-
-    /**
-     * Counts outcomes and notices as they are, whereas {@link #applied(Entry, Applied)} first
-     * reclassifies some outcomes. Must be called on the apply thread.
-     */
-    public void applied(Applied applied) {
-        applied.outcomes().forEach(outcome -> increment(outcomes.get(outcome.kind())));
         applied.notices().forEach(this::countNotice);
     }
 

@@ -21,8 +21,7 @@ public final class WarmUp {
     /** Starts the warm-up on a thread of its own, once. The node can serve meanwhile. */
     public static void start() {
         if (STARTED.compareAndSet(false, true)) {
-            Thread thread = Daemons.newThread("warm-up", WarmUp::run);
-            thread.start();
+            Daemons.newThread("warm-up", WarmUp::run).start();
         }
     }
 
