@@ -1,6 +1,10 @@
 package io.raftlock.cli;
 
+import io.raftlock.io.HostPort;
+import io.raftlock.protocol.SessionId;
 import io.raftlock.server.config.ConfigText;
+import io.raftlock.server.config.DurationText;
+import io.raftlock.server.config.PrintableText;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -10,10 +14,12 @@ import java.io.IOException;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Expands and checks arguments. The launcher starts the JVM in a UTF-8 locale, where it replaces
@@ -63,6 +69,35 @@ final class Arguments {
                     "found bytes that are not UTF-8: arguments are read as UTF-8 whatever LANG and LC_ALL say, so convert it, for example with iconv");
         }
         return argument;
+    }
+
+    /** Parses a duration such as {@code 30s}. */
+    static Duration duration(String text) {
+        return parse(text, DurationText::parse);
+    }
+
+    static HostPort address(String text) {
+        return parse(text.strip(), HostPort::parse);
+    }
+
+    /** Parses a session id in the hexadecimal form in which commands print it. */
+    static SessionId sessionId(String text) {
+        try {
+            return new SessionId(Long.parseUnsignedLong(text, 16));
+        } catch (NumberFormatException invalid) {
+            throw new TypeConversionException(
+                    "found %s, expected an id such as 7f000: \"raft-lock sessions\" lists them"
+                            .formatted(PrintableText.quoted(text)));
+        }
+    }
+
+    /** Applies a parser, and reports its {@link IllegalArgumentException} as a usage error. */
+    static <T> T parse(String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new TypeConversionException(invalid.getMessage());
+        }
     }
 
     /** Accepts text that names nothing, or that the launcher shell passes on byte for byte. */

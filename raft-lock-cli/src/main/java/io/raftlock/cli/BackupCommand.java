@@ -3,8 +3,6 @@ package io.raftlock.cli;
 import io.raftlock.server.backup.Backup;
 import io.raftlock.server.backup.BackupException;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -37,12 +34,12 @@ import java.util.concurrent.Callable;
 final class BackupCommand implements Callable<Integer> {
     private static final String PARTIAL_SUFFIX = ".backup.part";
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable ClusterOptions cluster;
+    @Mixin private ConnectionOptions cluster;
 
     @Parameters(paramLabel = "FILE", description = "The file to write, or - for standard output.")
-    private @Nullable Path file;
+    private Path file;
 
     @Option(
             names = "--force",
@@ -51,30 +48,29 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Path target = Objects.requireNonNull(file);
+
         try {
-            return StandardStreams.isDash(target) ? backUpToStandardOutput() : backUpToFile(target);
+            return StandardStreams.isDash(file) ? backUpToStandardOutput() : backUpToFile();
         } catch (IOException failure) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s cannot be written (%s): check the directory and its free space"
                             .formatted(
-                                    StandardStreams.isDash(target) ? "the temporary file" : target,
+                                    StandardStreams.isDash(file) ? "the temporary file" : file,
                                     failure));
         }
     }
 
-    private int backUpToFile(Path target) throws IOException, InterruptedException {
-        requireReplaceable(target);
+    private int backUpToFile() throws IOException, InterruptedException {
+        requireReplaceable();
         // Download to a self-deleting file, so that a killed download leaves nothing behind.
         try (FileChannel spool =
-                StandardStreams.spoolFile(target.toAbsolutePath().resolveSibling("."))) {
+                StandardStreams.spoolFile(file.toAbsolutePath().resolveSibling("."))) {
             Backup backup = download(spool);
             try (OutputFile out =
                     OutputFile.draft(
-                            target, PARTIAL_SUFFIX, Channels.newInputStream(spool.position(0)))) {
+                            file, PARTIAL_SUFFIX, Channels.newInputStream(spool.position(0)))) {
                 out.inheritOwner();
-                requireReplaceable(target);
+                requireReplaceable();
                 if (force) {
                     out.replace();
                 } else {
@@ -86,22 +82,20 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private void requireReplaceable(Path target) {
-        if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+    private void requireReplaceable() {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("%s is a link, a device or a directory, which a backup never replaces:"
                                     + " specify a regular file, or - for standard output")
-                            .formatted(target));
+                            .formatted(file));
         }
         if (!force) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s already exists: choose another file, or replace it with --force"
-                            .formatted(target));
+                            .formatted(file));
         }
     }
 
@@ -114,7 +108,6 @@ final class BackupCommand implements Callable<Integer> {
             Channels.newInputStream(spool.position(0)).transferTo(StandardOutput.stream());
             if (StandardOutput.stream().checkError()) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START,
                         "the backup could not be written completely to standard output: check the"
                                 + " process that reads it, and the free space");
             }
@@ -124,9 +117,8 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Backup download(FileChannel out) throws IOException, InterruptedException {
-        ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
-        String secret = clusterOptions.adminSecret();
-        try (LeaderCalls leader = clusterOptions.openLeaderCalls()) {
+        String secret = cluster.adminSecret();
+        try (LeaderCalls leader = cluster.openLeaderCalls()) {
             new BackupDownload(leader::ask, secret, new ProgressLines(output.err())).writeTo(out);
         } catch (CommandException failure) {
             if (failure.exitCode() != ExitCode.NO_LEADER || !downloadFromMemory(secret, out)) {
@@ -137,7 +129,6 @@ final class BackupCommand implements Callable<Integer> {
             return Backup.read("the download", out);
         } catch (BackupException damage) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "the backup was damaged in transit (%s): try again"
                             .formatted(damage.getMessage()));
         }
@@ -146,12 +137,11 @@ final class BackupCommand implements Callable<Integer> {
     /** Returns false if no node has lost its files and still runs. */
     private boolean downloadFromMemory(String secret, FileChannel out)
             throws IOException, InterruptedException {
-        ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
-        try (StatusProbe probe = new StatusProbe(clusterOptions.openCalls())) {
-            StatusReport report = probe.ask(clusterOptions.connectionOptions().resolve());
+        try (StatusProbe probe = new StatusProbe(cluster.calls())) {
+            StatusReport report = probe.ask(cluster.resolve());
             Optional<BackupFromMemory> source = BackupFromMemory.choose(probe.calls(), report);
             if (source.isPresent()) {
-                output.err().println("raft-lock: " + source.get().warning());
+                output.warn(source.get().warning());
                 new BackupDownload(source.get(), secret, new ProgressLines(output.err()))
                         .writeTo(out);
             }
@@ -166,7 +156,7 @@ final class BackupCommand implements Callable<Integer> {
                 output.isJson()
                         ? JsonText.indented(
                                 JsonText.object()
-                                        .put("file", String.valueOf(file))
+                                        .put("file", file.toString())
                                         .put("cluster", backup.cluster())
                                         .put("taken", backup.taken().toString())
                                         .put("sessions", sessions)
@@ -180,6 +170,5 @@ final class BackupCommand implements Callable<Integer> {
                                         sessions,
                                         locks,
                                         bytes));
-        writer.flush();
     }
 }

@@ -53,19 +53,14 @@ record BackupDownload(Source source, String secret, ProgressLines progress) {
                     int _ = file.write(bytes);
                 }
                 progress.show("%d of %d bytes".formatted(file.position(), length));
-            } else if (isUnknownBackup(answer) && backupId != 0) {
+            } else if (LeaderCalls.isRefused(answer, ErrorCode.MALFORMED) && backupId != 0) {
                 return false;
             } else if (answer instanceof Response.Refused refused) {
-                throw new CommandException(ExitCode.CANNOT_START, refused.message());
+                throw new CommandException(refused.message());
             } else {
-                throw new CommandException(
-                        ExitCode.CANNOT_START, "unexpected response " + answer.kind());
+                throw new CommandException("unexpected response " + answer.kind());
             }
         }
         return true;
-    }
-
-    private static boolean isUnknownBackup(Response answer) {
-        return answer instanceof Response.Refused refused && refused.code() == ErrorCode.MALFORMED;
     }
 }

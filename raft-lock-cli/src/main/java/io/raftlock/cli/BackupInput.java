@@ -41,10 +41,9 @@ final class BackupInput {
                 return readViaSpoolFile(pipe, nameOf(file));
             }
         } catch (BackupException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
+            throw new CommandException(refused);
         } catch (IOException failure) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START, nameOf(file) + " " + UserFile.problem(file, failure));
+            throw new CommandException(nameOf(file) + " " + UserFile.problem(file, failure));
         }
     }
 

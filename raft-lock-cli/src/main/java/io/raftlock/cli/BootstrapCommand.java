@@ -1,7 +1,5 @@
 package io.raftlock.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-
 import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.BootstrapPermit;
@@ -29,7 +27,7 @@ import java.util.concurrent.Callable;
 final class BootstrapCommand implements Callable<Integer> {
     private final Map<String, String> environment;
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
     @Option(
             names = "--config",
@@ -43,16 +41,12 @@ final class BootstrapCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws NodeStartException {
         NodeConfig node = NodeSource.ownNode(config, environment);
-        try {
-            BootstrapPermit.give(node.dataDir(), node.cluster(), node.nodeId());
-        } catch (NodeStartException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
-        }
+        BootstrapPermit.give(node.dataDir(), node.cluster(), node.nodeId());
+
         output.print(
-                JsonNodeFactory.instance
-                        .objectNode()
+                JsonText.object()
                         .put("node", node.nodeId())
                         .put("dataDir", node.dataDir().toString()),
                 "node %s may begin a new cluster in %s".formatted(node.nodeId(), node.dataDir()));

@@ -61,9 +61,7 @@ final class CertificateOptions {
      */
     Optional<CertificateAuthority> existingAuthority() {
         if (days < 1 || days > MAX_DAYS) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "found %d days, expected 1 to %d".formatted(days, MAX_DAYS));
+            throw new CommandException("found %d days, expected 1 to %d".formatted(days, MAX_DAYS));
         }
         try {
             return Optional.ofNullable(existing)
@@ -73,8 +71,7 @@ final class CertificateOptions {
                                             Objects.requireNonNull(files.certificate),
                                             Objects.requireNonNull(files.key)));
         } catch (IllegalArgumentException unusable) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START, String.valueOf(unusable.getMessage()));
+            throw new CommandException(unusable);
         }
     }
 
@@ -106,20 +103,18 @@ final class CertificateOptions {
     static HostPort requireHost(String host, int port) {
         if (host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found host \"%s\", expected a host name or an IP address without a port"
                             .formatted(host));
         }
         if (DOTTED_NUMBERS.matcher(host).matches() && !NetUtil.isValidIpV4Address(host)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found host \"%s\", expected an IP address of four numbers from 0 to 255"
                             .formatted(host));
         }
         try {
             return new HostPort(host.contains(":") ? "[" + host + "]" : host, port);
         } catch (IllegalArgumentException invalid) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
+            throw new CommandException(invalid);
         }
     }
 }

@@ -12,9 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /** Issues and renews the certificates of nodes and clients. */
@@ -35,7 +32,7 @@ import java.util.regex.Pattern;
         },
         mixinStandardHelpOptions = true,
         footer = "  raft-lock certs --out tls n1=host1 n2=host2 n3=host3 --client billing")
-final class CertsCommand implements Callable<Integer> {
+final class CertsCommand implements Runnable {
     /** The user that the systemd service runs as. */
     private static final String SERVICE_USER = "raft-lock";
 
@@ -43,7 +40,7 @@ final class CertsCommand implements Callable<Integer> {
 
     private final ObjectNode jsonResult = JsonText.object();
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
     @Option(
             names = "--out",
@@ -65,10 +62,10 @@ final class CertsCommand implements Callable<Integer> {
             description = "Name of a client. Can be repeated.")
     private List<String> clients = List.of();
 
-    @Mixin private CertificateOptions certificates = new CertificateOptions();
+    @Mixin private CertificateOptions certificates;
 
     @Override
-    public Integer call() {
+    public void run() {
         Path directory = Objects.requireNonNull(outputDirectory);
         nodes.keySet().forEach(CertsCommand::requireFileName);
         nodes.values().forEach(CertsCommand::parseHosts);
@@ -83,17 +80,13 @@ final class CertsCommand implements Callable<Integer> {
                     existing.isPresent() ? existing.get() : loadOrCreateAuthority(directory));
             output.printIfJson(jsonResult);
         } catch (IOException failure) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "%s cannot be written: %s".formatted(directory, failure));
+            throw new CommandException("%s cannot be written: %s".formatted(directory, failure));
         }
-        return ExitCode.OK;
     }
 
     private static void requireFileName(String name) {
         if (!FILE_NAME.matcher(name).matches() || name.equals("ca")) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found the name \"%s\", expected 1 to 64 letters, digits, ., - or _, and not ca"
                             .formatted(name));
         }
@@ -102,7 +95,6 @@ final class CertsCommand implements Callable<Integer> {
     private void requireNotANode(String client) {
         if (nodes.containsKey(client)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "\"%s\" names both a node and a client, whose files would overwrite each other: rename the client"
                             .formatted(client));
         }
@@ -136,15 +128,13 @@ final class CertsCommand implements Callable<Integer> {
                 return CertificateAuthority.read(certificate, key);
             } catch (IllegalArgumentException unusable) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START,
                         "%s; to create a new CA, choose another directory"
                                 .formatted(unusable.getMessage()));
             }
         }
         CertificateAuthority newAuthority =
                 certificates.newAuthority(CertificateAuthority.COMMON_NAME);
-        Identity caIdentity = newAuthority.own();
-        write(directory, "ca", caIdentity);
+        write(directory, "ca", newAuthority.own());
         output.warn(
                 "created a new CA in %s, which no existing node or client trusts"
                         .formatted(directory));
@@ -154,7 +144,7 @@ final class CertsCommand implements Callable<Integer> {
     private void write(Path directory, String name, Identity identity) throws IOException {
         Path certificate = directory.resolve(name + ".pem");
         Path key = directory.resolve(name + ".key");
-        try (OutputFile file = writeDraft(key, CertificateAuthority.keyPem(identity))) {
+        try (OutputFile file = OutputFile.draft(key, CertificateAuthority.keyPem(identity))) {
             // No node needs the CA's key, so it stays with the user who runs this command.
             if (!name.equals("ca")) {
                 setKeyOwner(file, key, nodes.containsKey(name));
@@ -162,7 +152,7 @@ final class CertsCommand implements Callable<Integer> {
             file.replace();
         }
         try (OutputFile file =
-                writeDraft(certificate, CertificateAuthority.certificatePem(identity))) {
+                OutputFile.draft(certificate, CertificateAuthority.certificatePem(identity))) {
             file.attributes().setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
             file.replace();
         }
@@ -173,11 +163,6 @@ final class CertsCommand implements Callable<Integer> {
                 .put("name", name)
                 .put("certificate", certificate.toString())
                 .put("key", key.toString());
-    }
-
-    private static OutputFile writeDraft(Path file, String text) throws IOException {
-        return OutputFile.draft(
-                file, ".part", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /**
@@ -208,9 +193,7 @@ final class CertsCommand implements Callable<Integer> {
      */
     private static void createDirectory(Path directory) throws IOException {
         if (Files.isRegularFile(directory)) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "%s is a file: give --out a directory".formatted(directory));
+            throw new CommandException("%s is a file: give --out a directory".formatted(directory));
         }
         if (!Files.isDirectory(directory)) {
             createDirectory(Objects.requireNonNull(directory.getParent()));

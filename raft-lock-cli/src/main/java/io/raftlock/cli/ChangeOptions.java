@@ -2,25 +2,21 @@ package io.raftlock.cli;
 
 import io.raftlock.protocol.MembershipChange;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Function;
 
 /** Options shared by the commands that change the membership. */
 final class ChangeOptions {
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable ConnectionOptions targets;
+    @Mixin private ConnectionOptions targets;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description =
                     "How long to wait for the change to finish (default: 10m); 0s returns at once."
                             + " The change continues after that; repeat the command to see its"
@@ -34,12 +30,10 @@ final class ChangeOptions {
      * @return the exit code
      */
     int run(Function<ReplicatedMembers, MembershipChange> change) throws InterruptedException {
-        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
-        String secret = connectionOptions.adminSecret();
+        String secret = targets.adminSecret();
 
-        try (StatusProbe probe = new StatusProbe(connectionOptions.calls())) {
-            MemberSearch.Result initialState =
-                    new MemberSearch(probe).find(connectionOptions.resolve());
+        try (StatusProbe probe = new StatusProbe(targets.calls())) {
+            MemberSearch.Result initialState = new MemberSearch(probe).find(targets.resolve());
             ChangeGoal goal =
                     new ChangeGoal(change.apply(initialState.members()), initialState.members());
             return new MembershipChangeRunner(probe, goal, output)

@@ -39,14 +39,11 @@ record ChangeProgress(ChangeGoal goal, StatusReport report, long leaderAppliedIn
     }
 
     private String describeCatchUp(MemberAddresses member) {
-        Optional<NodeAnswer> node =
-                report.answers().stream()
-                        .filter(answer -> answer.name().equals(member.id()))
-                        .findFirst();
+        Optional<NodeAnswer> node = report.answerOf(member.id());
         if (node.filter(report::isReachedOnlyByLeader).isPresent()) {
             return member.id() + " is catching up";
         }
-        if (node.isPresent() && node.get() instanceof NodeAnswer.Down down) {
+        if (node.orElse(null) instanceof NodeAnswer.Down down) {
             return "%s does not answer (%s), so check that it is running"
                     .formatted(member.id(), down.why());
         }

@@ -4,8 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.server.config.PrintableText;
 import io.raftlock.server.metrics.ClusterHealth;
-
-import org.jspecify.annotations.Nullable;
+import io.raftlock.server.raft.Polling;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,9 +16,9 @@ import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** Checks whether the next node in a rolling restart can safely be stopped. */
@@ -48,11 +47,11 @@ final class CheckCommand implements Callable<Integer> {
      */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
-    @Spec private @Nullable CommandSpec spec;
+    @Spec private CommandSpec spec;
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable ConnectionOptions targets;
+    @Mixin private ConnectionOptions targets;
 
     @Parameters(paramLabel = "NODE", description = "Id of the node, or its client address.")
     private String name = "";
@@ -60,7 +59,6 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description = "How long to wait for the check to pass, such as 60s.")
     private Duration wait = Duration.ZERO;
 
@@ -73,11 +71,10 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
-        List<Endpoint> endpoints = connectionOptions.resolve();
+        List<Endpoint> endpoints = targets.resolve();
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
-        long startNanos = System.nanoTime();
-        try (StatusProbe probe = new StatusProbe(connectionOptions.anonymousCalls())) {
+        BooleanSupplier isOverdue = Polling.deadlineIn(wait);
+        try (StatusProbe probe = new StatusProbe(targets.anonymousCalls())) {
             StatusReport previousReport = probe.ask(endpoints);
             Optional<String> rejection = previousReport.rejectedCertificates();
             if (rejection.isPresent() && !awaitsRestart) {
@@ -88,12 +85,12 @@ final class CheckCommand implements Callable<Integer> {
                 return awaitRestart(probe.calls(), previousReport);
             }
             while (true) {
-                Thread.sleep(POLL_INTERVAL.toMillis());
+                Thread.sleep(POLL_INTERVAL);
                 StatusReport currentReport = probe.ask(endpoints);
                 Optional<String> problem =
                         new Redundancy(previousReport, currentReport)
                                 .whyUnsafe(findNode(currentReport));
-                boolean hasTimedOut = System.nanoTime() - startNanos >= wait.toNanos();
+                boolean hasTimedOut = isOverdue.getAsBoolean();
                 if (problem.isEmpty() || hasTimedOut) {
                     currentReport
                             .health()
@@ -127,19 +124,19 @@ final class CheckCommand implements Callable<Integer> {
         NodeAnswer node = findNode(report);
         RestartWatch watch = new RestartWatch(calls, node);
         output.messageWriter().println("waiting for " + name + " to restart");
-        output.messageWriter().flush();
+
         if (report.isReachedOnlyByLeader(node)) {
             output.warn(name + " does not answer: " + StatusReport.adviceForUnreached(node));
         }
-        long startNanos = System.nanoTime();
+        BooleanSupplier isOverdue = Polling.deadlineIn(wait);
         while (!watch.hasRestarted()) {
-            if (System.nanoTime() - startNanos >= wait.toNanos()) {
+            if (isOverdue.getAsBoolean()) {
                 String problem = name + " has not restarted";
                 output.err().println(problem);
                 output.printIfJson(json(Optional.of(problem)));
                 return ExitCode.NOT_REDUNDANT;
             }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
         output.print(json(Optional.empty()), name + " has restarted");
         return ExitCode.OK;
@@ -171,7 +168,7 @@ final class CheckCommand implements Callable<Integer> {
 
     private ParameterException unknownNodeError(StatusReport report) {
         return new ParameterException(
-                Objects.requireNonNull(spec).commandLine(),
+                spec.commandLine(),
                 "there is no node %s: expected one of %s"
                         .formatted(
                                 PrintableText.quoted(name),

@@ -1,6 +1,5 @@
 package io.raftlock.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.raftlock.server.config.NodeConfig.Member;
@@ -8,7 +7,6 @@ import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.BootstrapPermit;
 import io.raftlock.tls.Identity;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -116,7 +114,6 @@ final class ClusterFolder {
         }
         if (isUsed) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s already exists, and init overwrites nothing: choose a new or empty folder with --out"
                             .formatted(root));
         }
@@ -196,8 +193,7 @@ final class ClusterFolder {
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
-        try (OutputFile draft =
-                OutputFile.draft(file, ".part", new ByteArrayInputStream(text.getBytes(UTF_8)))) {
+        try (OutputFile draft = OutputFile.draft(file, text)) {
             draft.attributes().setPermissions(PosixFilePermissions.fromString(permissions));
             draft.create();
         }

@@ -1,11 +1,11 @@
 package io.raftlock.cli;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Nodes that were expected to form one cluster, but form several.
@@ -14,13 +14,14 @@ import java.util.stream.Collectors;
  */
 record ClusterSplit(List<List<NodeAnswer.Up>> clusters) {
     /** Detects a split by comparing cluster ids. A node that has no id yet is in no group. */
-    static Optional<ClusterSplit> find(List<NodeAnswer> answers) {
-        Map<String, List<NodeAnswer.Up>> byId = new LinkedHashMap<>();
-        for (NodeAnswer answer : answers) {
-            if (answer instanceof NodeAnswer.Up up && !up.clusterId().isEmpty()) {
-                byId.computeIfAbsent(up.clusterId(), id -> new ArrayList<>()).add(up);
-            }
-        }
+    static Optional<ClusterSplit> find(Stream<NodeAnswer.Up> nodes) {
+        Map<String, List<NodeAnswer.Up>> byId =
+                nodes.filter(node -> !node.clusterId().isEmpty())
+                        .collect(
+                                Collectors.groupingBy(
+                                        NodeAnswer.Up::clusterId,
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
         return byId.size() > 1
                 ? Optional.of(new ClusterSplit(List.copyOf(byId.values())))
                 : Optional.empty();

@@ -4,10 +4,20 @@ package io.raftlock.cli;
 final class CommandException extends RuntimeException {
     private final int exitCode;
 
+    /** Creates an exception with the usual exit code, {@link ExitCode#CANNOT_START}. */
+    CommandException(String message) {
+        this(ExitCode.CANNOT_START, message);
+    }
+
+    /** Like {@link #CommandException(String)}, for a failure whose message is meant for users. */
+    CommandException(Exception failure) {
+        this(String.valueOf(failure.getMessage()));
+    }
+
     /**
      * Creates an exception with the given exit code and message.
      *
-     * @param exitCode one of {@link io.raftlock.server.ExitCode}
+     * @param exitCode one of {@link ExitCode}
      */
     CommandException(int exitCode, String message) {
         super(message);

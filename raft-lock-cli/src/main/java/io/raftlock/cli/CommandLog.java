@@ -4,15 +4,11 @@ import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
-import org.slf4j.IMarkerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.BasicMarkerFactory;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.helpers.NOPMDCAdapter;
-import org.slf4j.spi.MDCAdapter;
-import org.slf4j.spi.SLF4JServiceProvider;
+import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 import java.util.stream.Stream;
 
@@ -21,9 +17,7 @@ import java.util.stream.Stream;
  * standard error, and replaces Logback, which takes longer to configure than most commands take to
  * run.
  */
-public final class CommandLog implements SLF4JServiceProvider {
-    private final IMarkerFactory markers = new BasicMarkerFactory();
-    private final MDCAdapter context = new NOPMDCAdapter();
+public final class CommandLog extends NOP_FallbackServiceProvider {
 
     /**
      * Selects this provider. Has no effect once a logger exists, or if the user has configured
@@ -40,24 +34,6 @@ public final class CommandLog implements SLF4JServiceProvider {
     public ILoggerFactory getLoggerFactory() {
         return StandardErrorLogger::new;
     }
-
-    @Override
-    public IMarkerFactory getMarkerFactory() {
-        return markers;
-    }
-
-    @Override
-    public MDCAdapter getMDCAdapter() {
-        return context;
-    }
-
-    @Override
-    public String getRequestedApiVersion() {
-        return "2.0.99";
-    }
-
-    @Override
-    public void initialize() {}
 
     private static final class StandardErrorLogger extends LegacyAbstractLogger {
         StandardErrorLogger(String name) {

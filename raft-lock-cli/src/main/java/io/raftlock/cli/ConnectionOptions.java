@@ -1,5 +1,7 @@
 package io.raftlock.cli;
 
+import io.raftlock.client.Credentials;
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.TlsOptions;
 import io.raftlock.connection.ClusterPin;
 import io.raftlock.io.HostPort;
@@ -101,7 +103,6 @@ final class ConnectionOptions {
                 names = "--endpoints",
                 split = ",",
                 paramLabel = "HOST:PORT",
-                converter = AddressConverter.class,
                 description =
                         "Client addresses of the nodes, separated by commas. Default: RAFT_LOCK_ENDPOINTS, RAFT_LOCK_CONFIG, or else the file endpoints or node.yaml in /etc/raft-lock.")
         private @Nullable List<HostPort> endpoints;
@@ -187,7 +188,6 @@ final class ConnectionOptions {
     String cluster() {
         if (cluster != null && cluster.isBlank()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--cluster is empty: give a name or an id, or omit the option");
         }
         try {
@@ -195,15 +195,10 @@ final class ConnectionOptions {
                     cluster == null ? variable(CLUSTER_VARIABLE).orElse("") : cluster);
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     (cluster == null ? CLUSTER_VARIABLE : "--cluster")
                             + ": "
                             + invalid.getMessage());
         }
-    }
-
-    Optional<Duration> timeout() {
-        return Optional.ofNullable(timeout);
     }
 
     /** Returns a new request sender without a login, for requests that need no rights. */
@@ -243,7 +238,7 @@ final class ConnectionOptions {
                     .map(name -> client.withServerName(name, addresses()))
                     .orElse(client);
         } catch (IllegalArgumentException invalid) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
+            throw new CommandException(invalid);
         }
     }
 
@@ -251,20 +246,39 @@ final class ConnectionOptions {
         return resolve().stream().map(endpoint -> endpoint.address().toString()).toList();
     }
 
-    /** Returns the client's TLS options, or empty for plaintext. */
-    Optional<TlsOptions> tls() {
-        if (!isEncrypted()) {
-            return Optional.empty();
+    /** Returns a new {@link LeaderCalls} for this cluster, which the caller must close. */
+    LeaderCalls openLeaderCalls() {
+        List<HostPort> addresses = resolve().stream().map(Endpoint::address).toList();
+        return new LeaderCalls(calls(), addresses);
+    }
+
+    /** Returns a client builder configured with the endpoints, credentials and TLS options. */
+    RaftLockClient.Builder clientBuilder() {
+        RaftLockClient.Builder builder =
+                RaftLockClient.builder()
+                        .endpoints(addresses().toArray(String[]::new))
+                        .cluster(cluster());
+        if (timeout != null) {
+            builder.requestTimeout(timeout);
         }
+        if (isEncrypted()) {
+            builder.tls(tlsOptions());
+        }
+        Login caller = login();
+        return caller == null
+                ? builder
+                : builder.credentials(new Credentials(caller.user(), caller.secret()));
+    }
+
+    private TlsOptions tlsOptions() {
         Path caFile = caFile();
         Path certificateFile = certificate();
         TlsOptions options = TlsOptions.defaults();
         options = caFile == null ? options : options.authority(caFile);
         options = serverName().map(options::serverName).orElse(options);
-        return Optional.of(
-                certificateFile == null
-                        ? options
-                        : options.certificate(certificateFile, requiredKey()));
+        return certificateFile == null
+                ? options
+                : options.certificate(certificateFile, requiredKey());
     }
 
     /**
@@ -278,7 +292,6 @@ final class ConnectionOptions {
         }
         if (serverName().isPresent()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s needs TLS: specify the cluster's CA certificate with --ca FILE or %s"
                             .formatted(
                                     serverNameOption == null
@@ -311,7 +324,6 @@ final class ConnectionOptions {
         Path path = optionOrVariable(key, KEY_VARIABLE);
         if (path == null) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--cert needs --key or RAFT_LOCK_KEY, the file with its private key");
         }
         return path;
@@ -334,7 +346,6 @@ final class ConnectionOptions {
     private CommandException noSecretError() {
         Path config = config().map(NodeSource.Configuration::file).orElse(null);
         return new CommandException(
-                ExitCode.CANNOT_START,
                 config == null
                         ? "set the environment variable %s to the \"admin-secret\" of the nodes"
                                 .formatted(SECRET_VARIABLE)
@@ -343,21 +354,10 @@ final class ConnectionOptions {
                                 .formatted(config));
     }
 
-    static final class AddressConverter implements ITypeConverter<HostPort> {
-        @Override
-        public HostPort convert(String text) {
-            try {
-                return HostPort.parse(text.strip());
-            } catch (IllegalArgumentException invalid) {
-                throw new TypeConversionException(invalid.getMessage());
-            }
-        }
-    }
-
     static final class TimeoutConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration time = new StatusCommand.TimeConverter().convert(text);
+            Duration time = Arguments.duration(text);
             if (time.toMillis() < 1 || time.compareTo(Duration.ofHours(1)) > 0) {
                 throw new TypeConversionException(
                         "found \"%s\", expected 1ms to 1h".formatted(text));

@@ -48,7 +48,7 @@ final class DeleteCommand extends LeaderCommand {
             description = "Delete all entries whose names start with this prefix; '' for all.")
     private @Nullable String prefix;
 
-    @Mixin private StoredKindOption kind = new StoredKindOption();
+    @Mixin private StoredKindOption kind;
 
     @Option(
             names = "--force",
@@ -75,7 +75,6 @@ final class DeleteCommand extends LeaderCommand {
                         : listAndDelete(leader, secret, searchPrefix);
         if (!isForced) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found "
                             + formatEntryCount(count)
                             + "; nothing was changed: add --force to delete");
@@ -128,9 +127,7 @@ final class DeleteCommand extends LeaderCommand {
         if (name == null && prefix != null) {
             return requireMaxBytes("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);
         }
-        throw new CommandException(
-                ExitCode.CANNOT_START,
-                "specify what to delete, with either NAME or --prefix PREFIX");
+        throw new CommandException("specify what to delete, with either NAME or --prefix PREFIX");
     }
 
     /**

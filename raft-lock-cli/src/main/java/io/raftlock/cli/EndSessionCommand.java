@@ -25,9 +25,8 @@ import picocli.CommandLine.Parameters;
 final class EndSessionCommand extends LeaderCommand {
     @Parameters(
             paramLabel = "SESSION",
-            converter = SessionIdConverter.class,
             description = "Id of the session, as shown by \"sessions\".")
-    private SessionId session = new SessionId(0);
+    private SessionId session;
 
     @Option(
             names = "--reason",

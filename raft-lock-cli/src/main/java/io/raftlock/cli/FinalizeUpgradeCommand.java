@@ -34,8 +34,8 @@ final class FinalizeUpgradeCommand extends LeaderCommand {
 
     /** A leader that has not been upgraded yet knows of no newer format, and so reports success. */
     private void requireNoMemberNewerThan(int leaderFormat) {
-        try (StatusProbe probe = new StatusProbe(cluster.connectionOptions().anonymousCalls())) {
-            StatusReport report = probe.ask(cluster.connectionOptions().resolve());
+        try (StatusProbe probe = new StatusProbe(cluster.anonymousCalls())) {
+            StatusReport report = probe.ask(cluster.resolve());
             List<NodeAnswer> nonMembers = report.membership().nonMembers();
             for (NodeAnswer node : report.answers()) {
                 if (!nonMembers.contains(node)) {
@@ -49,7 +49,6 @@ final class FinalizeUpgradeCommand extends LeaderCommand {
         if (member instanceof NodeAnswer.Up up
                 && up.info().filter(info -> info.newestFormat() > leaderFormat).isPresent()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "the log stays at format %d, because the leader runs an older release than %s: upgrade all members, and try again"
                             .formatted(leaderFormat, member.label()));
         }
@@ -57,7 +56,6 @@ final class FinalizeUpgradeCommand extends LeaderCommand {
         // upgrade would be reported as a failure wherever only the leader can be reached.
         if (member instanceof NodeAnswer.Down && leaderFormat < Formats.NEWEST) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "the log has format %d, the newest that the leader knows, but %s does not answer and may run a newer release: upgrade and start all members, and try again"
                             .formatted(leaderFormat, member.label()));
         }

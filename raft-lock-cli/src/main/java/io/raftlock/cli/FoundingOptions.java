@@ -65,7 +65,6 @@ final class FoundingOptions {
     @Option(
             names = "--grace",
             paramLabel = "DURATION",
-            converter = StatusCommand.TimeConverter.class,
             description =
                     "How long the new cluster grants nothing, such as 10m. Choose the longest session TTL or detached hold that your applications use. It cannot be shorter than the default, which covers the TTLs in the copy. Required if the cluster has granted anything longer than that.")
     private @Nullable Duration grace;
@@ -81,7 +80,6 @@ final class FoundingOptions {
     NodeConfig loadConfig() {
         if (tokenFloor != null && (tokenFloor < 0 || tokenFloor > FirstState.MAX_BASE)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--above: found %d, expected a token from 0 to %d"
                             .formatted(tokenFloor, FirstState.MAX_BASE));
         }
@@ -123,7 +121,6 @@ final class FoundingOptions {
         }
         if (!runningNodes.isEmpty()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("the cluster that the backup was taken from may still be running on %s, and a second one would grant the same"
                                     + " locks: stop all its nodes first or, to test the backup beside it, add --ignore-backup-members")
                             .formatted(String.join(" and ", runningNodes)));
@@ -132,14 +129,12 @@ final class FoundingOptions {
     }
 
     private static void warnOfUnreachableNodes(Census census, Output output) {
-        List<String> unreachableNodes = census.silent();
-        for (String node : unreachableNodes) {
-            output.err()
-                    .printf(
-                            "raft-lock: no answer from %s: make sure that it never runs with its old data again%n",
-                            node);
+        for (String node : census.silent()) {
+            output.warn(
+                    "no answer from "
+                            + node
+                            + ": make sure that it never runs with its old data again");
         }
-        output.err().flush();
     }
 
     /**
@@ -150,7 +145,6 @@ final class FoundingOptions {
     void requireNoneRunning(NodeConfig config, Census census) {
         if (!census.running().isEmpty()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("the cluster is still running on %s, and a second one would grant the same"
                                     + " locks: if \"raft-lock status\" shows a leader, start this node"
                                     + " with an empty data directory, after \"raft-lock members replace"
@@ -159,13 +153,11 @@ final class FoundingOptions {
         }
         if (census.isSelfRunning()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "node %s is running and waiting for a cluster: stop it first"
                             .formatted(config.nodeId()));
         }
         if (!census.unresponsive().isEmpty() && !ignoresUnresponsive) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("%s may still be running, because connections are accepted there but not"
                                     + " answered: stop it, or give this node the same \"cluster\" and"
                                     + " \"tls\" as the others; if it is only a proxy, add"
@@ -182,7 +174,6 @@ final class FoundingOptions {
         Duration minimum = Duration.ofMillis(founder.graceMillis(survivingState.state()));
         if (grace != null && (grace.compareTo(minimum) < 0 || grace.compareTo(MAX_GRACE) > 0)) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--grace: found %s, expected at least %s, which earlier leases may last, and at most %s"
                             .formatted(
                                     DurationText.format(grace),
@@ -193,7 +184,6 @@ final class FoundingOptions {
         if (grace == null && longestMillis > minimum.toMillis()) {
             Duration longest = Duration.ofSeconds((longestMillis + 999) / 1_000);
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("this cluster has granted session TTLs, reservations or Redis keys of up to %s, longer than the"
                                     + " default grace period: give --grace %s to wait for their"
                                     + " holders, or at least --grace %s if you have stopped them")
@@ -215,7 +205,6 @@ final class FoundingOptions {
         RestoredContents contents = new RestoredContents(survivingState.state());
         contents.lines().forEach(output.messageWriter()::println);
         output.messageWriter().println(contents.gracePeriodWarning(graceMillis));
-        output.messageWriter().flush();
     }
 
     /** Returns the value above which the new cluster's tokens start. */

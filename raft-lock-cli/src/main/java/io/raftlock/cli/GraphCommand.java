@@ -31,8 +31,7 @@ final class GraphCommand extends LeaderCommand {
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
         if (isDot && output.isJson()) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START, "found --dot and --json, expected one of them");
+            throw new CommandException("found --dot and --json, expected one of them");
         }
         Request request =
                 new Request.DescribeWaits(
@@ -42,9 +41,7 @@ final class GraphCommand extends LeaderCommand {
         WaitGraph graph = new WaitGraph(waits.locks());
         output.print(LockJson.graph(waits), isDot ? graph.dot() : graph.text());
         if (!waits.isComplete()) {
-            output.err()
-                    .println(
-                            "raft-lock: more locks may have waiters: narrow the graph with a prefix");
+            output.warn("more locks may have waiters: narrow the graph with a prefix");
         }
         return ExitCode.OK;
     }

@@ -127,14 +127,13 @@ final class HistoryCommand extends LeaderCommand {
     private TimeText.Span parse(
             TimeText timeText, String option, String text, TimeText.@Nullable Span start) {
         TimeText.Span span = timeText.parse(option, text, start);
-        span.warning()
-                .ifPresent(warning -> output.err().printf("raft-lock: %s: %s%n", option, warning));
+        span.warning().ifPresent(warning -> output.warn(option + ": " + warning));
         return span;
     }
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CommandException(ExitCode.CANNOT_START, message);
+            throw new CommandException(message);
         }
     }
 

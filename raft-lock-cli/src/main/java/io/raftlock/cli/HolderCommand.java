@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.json.LockJson;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.LockSummary;
 import io.raftlock.server.config.PrintableText;
@@ -46,7 +47,7 @@ final class HolderCommand extends LockViewCommand {
         lines.add("metadata  " + PrintableText.quoted(oldest.metadata()));
         lines.add(
                 "session   "
-                        + (LockText.isReservation(oldest)
+                        + (LockJson.isReservation(oldest)
                                 ? "none: the lock is reserved, and nobody holds it"
                                 : oldest.session()));
         lines.add("token     " + oldest.token());

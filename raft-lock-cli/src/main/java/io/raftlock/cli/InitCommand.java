@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** Writes the files of a new cluster with TLS, and prints what to do with them. */
@@ -45,7 +44,7 @@ import java.util.stream.Stream;
             "  raft-lock init prod lock1.example.org lock2.example.org lock3.example.org",
             "  raft-lock init prod host1 host2 host3 --ca-cert ca.pem --ca-key ca.key"
         })
-final class InitCommand implements Callable<Integer> {
+final class InitCommand implements Runnable {
 
     @SuppressWarnings("InlineFormatString") // too long to stand in the call
     private static final String NEXT_STEPS =
@@ -66,10 +65,10 @@ final class InitCommand implements Callable<Integer> {
 
             The certificates expire on %s. See docs/operate/production.md.""";
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private CertificateOptions certificates = new CertificateOptions();
-    @Mixin private ListenOptions listen = new ListenOptions();
+    @Mixin private CertificateOptions certificates;
+    @Mixin private ListenOptions listen;
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The name of the cluster.")
     private String cluster = "";
@@ -96,7 +95,7 @@ final class InitCommand implements Callable<Integer> {
     private List<String> aliases = List.of();
 
     @Override
-    public Integer call() {
+    public void run() {
         listen.check(hosts);
         List<Member> members = members();
         aliases.forEach(alias -> address(alias, listen.clientPort));
@@ -132,13 +131,11 @@ final class InitCommand implements Callable<Integer> {
             }
         } catch (IOException failure) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s cannot be written (%s): choose another folder with --out"
                             .formatted(root, failure));
         }
         warnings.forEach(output::warn);
         report(folder, members, existing.isEmpty(), certificates.expiry(authority));
-        return ExitCode.OK;
     }
 
     private CertificateAuthority newAuthority() {
@@ -153,7 +150,6 @@ final class InitCommand implements Callable<Integer> {
             HostPort raft = address(host, listen.raftPort);
             if (!machines.add(canonicalHost(raft))) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START,
                         "found host \"%s\" a second time, expected a machine for each node: to try a cluster on one machine, run bin/cluster start"
                                 .formatted(host));
             }
@@ -176,7 +172,6 @@ final class InitCommand implements Callable<Integer> {
             TlsClient.requireServerName(host);
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found host \"%s\", expected a host name or an IP address".formatted(host));
         }
         return address;

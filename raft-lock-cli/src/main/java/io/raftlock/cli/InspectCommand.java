@@ -6,8 +6,6 @@ import io.raftlock.server.backup.Backup;
 import io.raftlock.server.backup.FirstState;
 import io.raftlock.server.lock.MemberRecord;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -15,8 +13,6 @@ import picocli.CommandLine.Parameters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 
 /** Checks a backup, and shows what it contains. */
 @Command(
@@ -30,15 +26,15 @@ import java.util.concurrent.Callable;
             "  raft-lock inspect locks.backup",
             "  gunzip -c locks.backup.gz | raft-lock inspect - --json"
         })
-final class InspectCommand implements Callable<Integer> {
-    @Mixin private Output output = new Output();
+final class InspectCommand implements Runnable {
+    @Mixin private Output output;
 
     @Parameters(paramLabel = "FILE", description = "The backup, or - for standard input.")
-    private @Nullable Path file;
+    private Path file;
 
     @Override
-    public Integer call() {
-        Backup backup = BackupInput.read(Objects.requireNonNull(file));
+    public void run() {
+        Backup backup = BackupInput.read(file);
         RestoredContents contents = new RestoredContents(backup.state());
         List<String> members =
                 backup.state().membership().voters().stream().map(MemberRecord::id).toList();
@@ -76,6 +72,5 @@ final class InspectCommand implements Callable<Integer> {
             json.set("restores", contents.json());
         }
         output.print(json, text);
-        return ExitCode.OK;
     }
 }

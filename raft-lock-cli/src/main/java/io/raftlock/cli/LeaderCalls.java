@@ -157,7 +157,6 @@ final class LeaderCalls implements AutoCloseable {
                             .formatted(unknown.message()));
         }
         throw new CommandException(
-                ExitCode.CANNOT_START,
                 answer instanceof Response.Refused refused
                         ? refused.message()
                         : "unexpected response " + answer.kind());

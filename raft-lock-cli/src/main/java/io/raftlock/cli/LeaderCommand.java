@@ -7,9 +7,9 @@ import java.util.concurrent.Callable;
 
 /** The base class of commands that send requests to the leader and print text or JSON. */
 abstract class LeaderCommand implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin ConnectionOptions cluster;
 
-    @Mixin Output output = new Output();
+    @Mixin Output output;
 
     /** Runs the command, and returns its exit code. */
     abstract int run(LeaderCalls leader) throws InterruptedException;
@@ -28,7 +28,6 @@ abstract class LeaderCommand implements Callable<Integer> {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > maxBytes) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "%s: found %d bytes, expected at most %d".formatted(option, bytes, maxBytes));
         }
         return text;

@@ -50,7 +50,6 @@ final class ListenOptions {
         if (ports.stream().filter(port -> port >= 1 && port <= MAX_PORT).distinct().count()
                 < ports.size()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found the ports %s, expected four different ones from 1 to %d"
                             .formatted(ports, MAX_PORT));
         }
@@ -58,13 +57,11 @@ final class ListenOptions {
                 && !address.equals("host")
                 && NetUtil.createByteArrayFromIpAddressString(address) == null) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--listen: found \"%s\", expected an IP address or \"host\""
                             .formatted(address));
         }
         if (hosts.size() > 1 && hosts.stream().anyMatch(host -> host.equals(address))) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--listen: only one of the machines has the address %s: use \"host\", for each node's own"
                             .formatted(address));
         }

@@ -47,9 +47,7 @@ final class Listing {
     <T> int print(String noun, TextTable table, PageSource<T> source, Output output)
             throws InterruptedException {
         if (limit < 1) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "--limit: found %d, expected at least 1".formatted(limit));
+            throw new CommandException("--limit: found %d, expected at least 1".formatted(limit));
         }
         ProgressLines progress = new ProgressLines(output.err(), PROGRESS_INTERVAL);
         long startNanos = System.nanoTime();

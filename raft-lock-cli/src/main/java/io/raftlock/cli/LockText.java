@@ -1,5 +1,6 @@
 package io.raftlock.cli;
 
+import io.raftlock.json.LockJson;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockParty;
@@ -7,6 +8,7 @@ import io.raftlock.protocol.LockSummary;
 import io.raftlock.server.config.PrintableText;
 
 import java.time.Duration;
+import java.util.Locale;
 
 /** Formats lock names, holders and waiters for display. Client-supplied text is quoted. */
 final class LockText {
@@ -26,15 +28,8 @@ final class LockText {
                 + PrintableText.quoted(client.host());
     }
 
-    /**
-     * Whether the party (a holder or waiter) is a reservation, which is a hold without a session.
-     */
-    static boolean isReservation(LockParty party) {
-        return party.session().value() == 0;
-    }
-
     static String party(LockParty party) {
-        return isReservation(party)
+        return LockJson.isReservation(party)
                 ? "a reservation"
                 : client(party.client()) + " (session " + party.session() + ")";
     }
@@ -72,5 +67,10 @@ final class LockText {
         return time.toMinutes() > 0
                 ? time.toMinutes() + "m" + time.toSecondsPart() + "s"
                 : time.toSeconds() + "." + time.toMillisPart() / 100 + "s";
+    }
+
+    /** Returns the name of a constant in lower case. */
+    static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
     }
 }

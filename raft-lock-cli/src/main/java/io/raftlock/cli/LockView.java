@@ -103,7 +103,7 @@ record LockView(
         String state = state();
         if (!lock.holders().isEmpty()) {
             LockParty oldestHolder = lock.holders().get(0);
-            state += LockText.isReservation(oldestHolder) ? "" : " by " + LockText.holders(lock);
+            state += LockJson.isReservation(oldestHolder) ? "" : " by " + LockText.holders(lock);
             state += ", token " + oldestHolder.token();
             state +=
                     oldestHolder.untilMillis() == 0

@@ -1,16 +1,9 @@
 package io.raftlock.cli;
 
-import picocli.CommandLine.Parameters;
-
 import java.util.List;
 
 /** The base class of commands that show one lock. */
-abstract class LockViewCommand extends LeaderCommand {
-    @Parameters(
-            paramLabel = "LOCK",
-            converter = LockNameConverter.class,
-            description = "Name of the lock.")
-    String name = "";
+abstract class LockViewCommand extends OneLockCommand {
 
     abstract List<String> lines(LockView view);
 

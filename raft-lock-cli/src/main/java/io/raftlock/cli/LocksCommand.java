@@ -30,7 +30,7 @@ import java.util.Optional;
         },
         mixinStandardHelpOptions = true)
 final class LocksCommand extends LeaderCommand {
-    @Mixin private Listing listing = new Listing();
+    @Mixin private Listing listing;
 
     @Parameters(
             paramLabel = "PREFIX",
@@ -47,7 +47,6 @@ final class LocksCommand extends LeaderCommand {
     @Option(
             names = "--older-than",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description = "Only locks that have been held for longer than this.")
     private @Nullable Duration age;
 

@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlock.cli.run.JobControl;
 import io.raftlock.cli.run.Launcher;
+import io.raftlock.io.HostPort;
 import io.raftlock.protocol.OneLine;
+import io.raftlock.protocol.SessionId;
+import io.raftlock.server.backup.BackupException;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.PrintableText;
+import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.wire.PeerResolver;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -149,6 +154,9 @@ public final class Main {
         commandsFor(args).forEach(program::addSubcommand);
         program.registerConverter(String.class, Arguments::requireUtf8)
                 .registerConverter(Path.class, argument -> Path.of(Arguments.requireUtf8(argument)))
+                .registerConverter(Duration.class, Arguments::duration)
+                .registerConverter(HostPort.class, Arguments::address)
+                .registerConverter(SessionId.class, Arguments::sessionId)
                 .setExecutionStrategy(Main::execute)
                 .setExecutionExceptionHandler(
                         (failure, command, parsed) -> reportFailure(failure, command.getErr()))
@@ -260,6 +268,9 @@ public final class Main {
         if (failure instanceof ConfigException) {
             err.println("raft-lock: " + failure.getMessage());
             return ExitCode.CANNOT_START;
+        }
+        if (failure instanceof BackupException || failure instanceof NodeStartException) {
+            return reportFailure(new CommandException(failure), err);
         }
         if (failure instanceof CommandException commandFailure) {
             err.println("raft-lock: " + printable(commandFailure.getMessage()));

@@ -1,7 +1,10 @@
 package io.raftlock.cli;
 
+import io.raftlock.server.raft.Polling;
+
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Finds the members of a cluster through any of its nodes. */
 record MemberSearch(StatusProbe probe, Duration timeout) {
@@ -28,12 +31,12 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
      *     different clusters
      */
     Result find(List<Endpoint> endpoints) throws InterruptedException {
-        long startNanos = System.nanoTime();
+        BooleanSupplier isOverdue = Polling.deadlineIn(timeout);
         while (true) {
             StatusReport report = probe.ask(endpoints);
             // A split means that the nodes belong to different clusters.
             if (report.split().isPresent()) {
-                throw new CommandException(ExitCode.CANNOT_START, report.split().get().text());
+                throw new CommandException(report.split().get().text());
             }
             if (report.rejectedCertificates().isPresent()) {
                 throw new CommandException(ExitCode.NO_LEADER, report.rejectedCertificates().get());
@@ -41,10 +44,10 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
             if (report.membership().replicated().isPresent()) {
                 return new Result(report, report.membership().replicated().get());
             }
-            if (System.nanoTime() - startNanos >= timeout.toNanos()) {
+            if (isOverdue.getAsBoolean()) {
                 throw failure(report);
             }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -54,7 +57,6 @@ record MemberSearch(StatusProbe probe, Duration timeout) {
                     ExitCode.NO_LEADER, report.diagnosis() + report.describeUnreachable());
         }
         return new CommandException(
-                ExitCode.CANNOT_START,
                 "the members are fixed until all of them have reached each other, so start the others"
                         + report.describeUnreachable());
     }

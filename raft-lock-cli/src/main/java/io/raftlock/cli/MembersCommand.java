@@ -31,7 +31,6 @@ final class MembersCommand {
                 names = "--raft",
                 required = true,
                 paramLabel = "HOST:PORT",
-                converter = ConnectionOptions.AddressConverter.class,
                 description = "Address at which the other members reach the new one.")
         private @Nullable HostPort raft;
 
@@ -39,7 +38,6 @@ final class MembersCommand {
                 names = "--client",
                 required = true,
                 paramLabel = "HOST:PORT",
-                converter = ConnectionOptions.AddressConverter.class,
                 description = "Address at which clients reach the new member.")
         private @Nullable HostPort client;
 
@@ -72,7 +70,7 @@ final class MembersCommand {
             description = "Lists the members. Exits with 1 if no node reports them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock members list --json")
-    int list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
+    void list(@Mixin ConnectionOptions targets, @Mixin Output output) throws InterruptedException {
 
         try (StatusProbe probe = new StatusProbe(targets.anonymousCalls())) {
             MemberSearch.Result searchResult = new MemberSearch(probe).find(targets.resolve());
@@ -83,8 +81,6 @@ final class MembersCommand {
                         "no leader responded, so this list may be out of date: see raft-lock status");
             }
         }
-
-        return ExitCode.OK;
     }
 
     @Command(
@@ -164,14 +160,12 @@ final class MembersCommand {
         @Option(
                 names = "--raft",
                 paramLabel = "HOST:PORT",
-                converter = ConnectionOptions.AddressConverter.class,
                 description = "New address at which the other members reach it.")
         private @Nullable HostPort raft;
 
         @Option(
                 names = "--client",
                 paramLabel = "HOST:PORT",
-                converter = ConnectionOptions.AddressConverter.class,
                 description = "New address at which clients reach it.")
         private @Nullable HostPort client;
 

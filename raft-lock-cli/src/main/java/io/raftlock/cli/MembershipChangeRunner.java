@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.raft.Polling;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Starts a membership change and reports its progress. The cluster completes the change on its own,
@@ -29,7 +31,7 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
             print("unchanged", "nothing to do: " + goal.whyNothingToDo());
             return ExitCode.OK;
         }
-        long startNanos = System.nanoTime();
+        BooleanSupplier isOverdue = Polling.deadlineIn(maxWait);
         long startVersion = begin(initialReport, secret);
         ProgressLines progress = new ProgressLines(output.err());
         if (maxWait.isZero()) {
@@ -55,7 +57,7 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
                 return ExitCode.OK;
             }
             String progressText = new ChangeProgress(goal, report, leaderAppliedIndex).text();
-            if (System.nanoTime() - startNanos >= maxWait.toNanos()) {
+            if (isOverdue.getAsBoolean()) {
                 progress.showNow(
                         "not done yet, but the cluster continues with the change: " + progressText);
                 output.printIfJson(json("unfinished", progressText));
@@ -66,7 +68,7 @@ record MembershipChangeRunner(StatusProbe probe, ChangeGoal goal, Output output)
                 // The change may remove all the nodes that were queried at first.
                 endpoints = report.endpoints();
             }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 

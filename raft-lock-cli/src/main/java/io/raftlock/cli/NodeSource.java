@@ -93,7 +93,6 @@ sealed interface NodeSource {
 
     private static CommandException noNodesError(String problem, Path endpointsFile) {
         return new CommandException(
-                ExitCode.CANNOT_START,
                 "%s: pass --endpoints HOST:PORT or --config FILE, set %s, or list the addresses in %s"
                         .formatted(problem, ENDPOINTS_VARIABLE, endpointsFile));
     }
@@ -103,7 +102,7 @@ sealed interface NodeSource {
             return new Addresses(
                     Stream.of(text.strip().split("[,\\s]+", -1)).map(HostPort::parse).toList());
         } catch (IllegalArgumentException invalid) {
-            throw new CommandException(ExitCode.CANNOT_START, origin + ": " + invalid.getMessage());
+            throw new CommandException(origin + ": " + invalid.getMessage());
         }
     }
 }

@@ -2,19 +2,16 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
 
-/** The {@code --json} option and the output streams of a command. */
+/** The {@code --json} option and the output streams of a command, which flush by themselves. */
 final class Output {
-    @Spec private @Nullable CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean isJson;
@@ -62,10 +59,10 @@ final class Output {
     }
 
     PrintWriter out() {
-        return Objects.requireNonNull(spec).commandLine().getOut();
+        return spec.commandLine().getOut();
     }
 
     PrintWriter err() {
-        return Objects.requireNonNull(spec).commandLine().getErr();
+        return spec.commandLine().getErr();
     }
 }

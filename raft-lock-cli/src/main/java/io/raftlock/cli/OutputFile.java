@@ -3,10 +3,12 @@ package io.raftlock.cli;
 import io.raftlock.server.raft.storage.DurableFile;
 import io.raftlock.server.raft.storage.FileOwner;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -47,6 +49,12 @@ final class OutputFile implements AutoCloseable {
             outputFile.close();
             throw failure;
         }
+    }
+
+    /** Writes the draft of a text file. */
+    static OutputFile draft(Path file, String text) throws IOException {
+        return draft(
+                file, ".part", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns a view of the draft's attributes. */

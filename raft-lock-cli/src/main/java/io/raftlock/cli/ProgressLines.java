@@ -32,7 +32,7 @@ final class ProgressLines {
     /** Prints the line, even if it is a repeat or exceeds the rate limit. */
     void showNow(String line) {
         out.println("raft-lock: " + line);
-        out.flush();
+
         lastLine = line;
     }
 }

@@ -8,7 +8,6 @@ import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.server.config.PrintableText;
 
 import java.util.List;
-import java.util.Locale;
 
 /** Renders quotas and their usage as a table or as JSON. */
 record QuotaList(List<QuotaUsage> quotas) {
@@ -19,8 +18,8 @@ record QuotaList(List<QuotaUsage> quotas) {
     }
 
     private static boolean equalsIgnoringLimit(Quota one, Quota other) {
-        int limit = one.most();
-        return one.equals(new Quota(other.scope(), other.name(), other.resource(), limit));
+
+        return one.equals(new Quota(other.scope(), other.name(), other.resource(), one.most()));
     }
 
     List<String> table() {
@@ -32,13 +31,13 @@ record QuotaList(List<QuotaUsage> quotas) {
                         List.of("FOR", "RESOURCE", "USED", "LIMIT"), List.of("USED", "LIMIT"));
         for (QuotaUsage usage : quotas) {
             Quota quota = usage.quota();
-            int limit = quota.most();
+
             table.add(
                     List.of(
                             subject(quota),
-                            word(quota.resource()),
+                            LockText.word(quota.resource()),
                             isPerClient(quota) ? "-" : String.valueOf(usage.used()),
-                            String.valueOf(limit)));
+                            String.valueOf(quota.most())));
         }
         return table.lines();
     }
@@ -48,13 +47,13 @@ record QuotaList(List<QuotaUsage> quotas) {
         ArrayNode array = root.putArray("quotas");
         for (QuotaUsage usage : quotas) {
             Quota quota = usage.quota();
-            int limit = quota.most();
+
             array.addObject()
-                    .put("scope", word(quota.scope()))
+                    .put("scope", LockText.word(quota.scope()))
                     .put("name", quota.name())
-                    .put("resource", word(quota.resource()))
+                    .put("resource", LockText.word(quota.resource()))
                     .put("used", isPerClient(quota) ? null : Integer.valueOf(usage.used()))
-                    .put("limit", limit);
+                    .put("limit", quota.most());
         }
         return root;
     }
@@ -64,15 +63,11 @@ record QuotaList(List<QuotaUsage> quotas) {
         if (quota.name().isEmpty()) {
             return isPerClient(quota) ? "each client" : "all locks";
         }
-        return word(quota.scope()) + " " + PrintableText.quoted(quota.name());
+        return LockText.word(quota.scope()) + " " + PrintableText.quoted(quota.name());
     }
 
     /** Whether the quota applies separately to each client that has no such quota of its own. */
     private static boolean isPerClient(Quota quota) {
         return quota.scope() == Quota.Scope.CLIENT && quota.name().isEmpty();
-    }
-
-    static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -40,7 +40,7 @@ final class QuotasCommand {
                 completionCandidates = ResourceConverter.class,
                 description =
                         "One of ${COMPLETION-CANDIDATES}. Connections, sessions and requests apply only to clients.")
-        private Quota.@Nullable Resource resource;
+        private Quota.Resource resource;
 
         @Option(
                 names = "--client",
@@ -67,20 +67,18 @@ final class QuotasCommand {
                             != 1
                     || "".equals(client)) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START,
                         "specify what the quota applies to, with one of --client NAME, --each-client and --prefix PREFIX");
             }
             String name = prefix == null ? Objects.requireNonNullElse(client, "") : prefix;
             if (name.getBytes(StandardCharsets.UTF_8).length > ProtocolLimits.MAX_NAME_BYTES) {
                 throw new CommandException(
-                        ExitCode.CANNOT_START,
                         "the name is too long, expected at most %d bytes"
                                 .formatted(ProtocolLimits.MAX_NAME_BYTES));
             }
             return new Quota(
                     prefix == null ? Quota.Scope.CLIENT : Quota.Scope.PREFIX,
                     name,
-                    Objects.requireNonNull(resource),
+                    resource,
                     limit);
         }
     }
@@ -88,7 +86,7 @@ final class QuotasCommand {
     /** Parses resource names. */
     static final class ResourceConverter extends WordConverter<Quota.Resource> {
         ResourceConverter() {
-            super(Quota.Resource.values(), QuotaList::word);
+            super(Quota.Resource.values(), LockText::word);
         }
     }
 
@@ -97,13 +95,12 @@ final class QuotasCommand {
             description = "Lists the quotas, and how much of each is in use.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock quotas list --json")
-    int list(@Mixin ClusterOptions cluster, @Mixin Output output) throws InterruptedException {
+    void list(@Mixin ConnectionOptions cluster, @Mixin Output output) throws InterruptedException {
         String secret = cluster.adminSecret();
         try (LeaderCalls leader = cluster.openLeaderCalls()) {
             QuotaList quotas = read(leader, secret);
             output.print(quotas.json(), quotas.table());
         }
-        return ExitCode.OK;
     }
 
     @Command(
@@ -114,8 +111,8 @@ final class QuotasCommand {
                 "  raft-lock quotas set sessions 50 --each-client",
                 "  raft-lock quotas set waiters 200 --prefix orders/"
             })
-    int set(
-            @Mixin ClusterOptions cluster,
+    void set(
+            @Mixin ConnectionOptions cluster,
             @Mixin Output output,
             @Mixin QuotaSelector selector,
             @Parameters(
@@ -126,7 +123,6 @@ final class QuotasCommand {
             throws InterruptedException {
         if (limit < 0 || limit == Quota.UNLIMITED) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "found a limit of %d, expected 0 to %d: for no limit, use \"raft-lock quotas remove\""
                             .formatted(limit, Quota.UNLIMITED - 1));
         }
@@ -140,7 +136,6 @@ final class QuotasCommand {
             QuotaList updatedQuotas = read(leader, secret).matching(quota);
             output.print(updatedQuotas.json(), updatedQuotas.table());
         }
-        return ExitCode.OK;
     }
 
     @Command(
@@ -148,7 +143,8 @@ final class QuotasCommand {
             description = "Removes a quota, if there is one.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock quotas remove locks --client billing")
-    int remove(@Mixin ClusterOptions cluster, @Mixin Output output, @Mixin QuotaSelector selector)
+    void remove(
+            @Mixin ConnectionOptions cluster, @Mixin Output output, @Mixin QuotaSelector selector)
             throws InterruptedException {
         Quota unlimitedQuota = selector.withLimit(Quota.UNLIMITED);
         String secret = cluster.adminSecret();
@@ -160,10 +156,9 @@ final class QuotasCommand {
                     "%s quota of %s for %s"
                             .formatted(
                                     wasSet ? "removed the" : "there is no",
-                                    QuotaList.word(unlimitedQuota.resource()),
+                                    LockText.word(unlimitedQuota.resource()),
                                     QuotaList.subject(unlimitedQuota)));
         }
-        return ExitCode.OK;
     }
 
     /**

@@ -22,20 +22,7 @@ record RaftMembership(
         List<String> addressesInLeaderLog,
         Optional<ReplicatedMembers> replicated) {
 
-    static RaftMembership of(List<NodeAnswer> answers, Optional<Leader> leader) {
-        return new RaftMembership(
-                answers,
-                leader.flatMap(knownLeader -> answerOf(knownLeader.id(), answers))
-                        .map(RaftMembership::membersInLogOf)
-                        .orElse(List.of()),
-                ReplicatedMembers.newest(answers));
-    }
-
-    private static Optional<NodeAnswer> answerOf(String id, List<NodeAnswer> answers) {
-        return answers.stream().filter(answer -> answer.name().equals(id)).findFirst();
-    }
-
-    private static List<String> membersInLogOf(NodeAnswer answer) {
+    static List<String> membersInLogOf(NodeAnswer answer) {
         return answer instanceof NodeAnswer.Up up
                 ? up.members().map(Members::addresses).orElse(List.of())
                 : List.of();

@@ -8,8 +8,6 @@ import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.SavedState;
 import io.raftlock.server.startup.GroupSetup;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +19,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,17 +37,16 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true,
         footer = "  raft-lock recover --config /etc/raft-lock/node.yaml")
 final class RecoverCommand implements Callable<Integer> {
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable FoundingOptions options;
+    @Mixin private FoundingOptions options;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean skipsConfirmation;
 
     @Override
-    public Integer call() {
-        FoundingOptions foundingOptions = Objects.requireNonNull(options);
-        NodeConfig config = foundingOptions.loadConfig();
+    public Integer call() throws BackupException, NodeStartException {
+        NodeConfig config = options.loadConfig();
         if (!Files.exists(config.dataDir())) {
             throw noDataError(config);
         }
@@ -61,7 +57,7 @@ final class RecoverCommand implements Callable<Integer> {
             if (!founder.hasData()) {
                 throw noDataError(config);
             }
-            foundingOptions.requireNoneRunning(config, output);
+            options.requireNoneRunning(config, output);
             SavedState savedState = founder.read();
             FoundingOptions.SurvivingState survivingState =
                     new FoundingOptions.SurvivingState(
@@ -70,24 +66,21 @@ final class RecoverCommand implements Callable<Integer> {
                             savedState.lastWritten(),
                             founder.lineage(savedState.state()));
             // The new cluster's fencing tokens start above this value.
-            long epochBase = foundingOptions.epochBase(survivingState);
-            long graceMillis = foundingOptions.graceMillis(founder, survivingState);
+            long epochBase = options.epochBase(survivingState);
+            long graceMillis = options.graceMillis(founder, survivingState);
             printSavedState(config, savedState, output.messageWriter());
             FoundingOptions.printRestoredContents(survivingState, graceMillis, output);
             if (!skipsConfirmation) {
-                confirm(config, foundingOptions);
+                confirm(config);
             }
             FoundingOptions.createCluster(
                     config, founder, survivingState, epochBase, graceMillis, output);
             return ExitCode.OK;
-        } catch (BackupException | NodeStartException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
         }
     }
 
     private static CommandException noDataError(NodeConfig config) {
         return new CommandException(
-                ExitCode.CANNOT_START,
                 ("data directory %s has no data to recover: use the directory of a node that was a"
                                 + " member of the cluster, or restore a backup")
                         .formatted(config.dataDir()));
@@ -126,23 +119,18 @@ final class RecoverCommand implements Callable<Integer> {
                             + " and empty their data directories.%n",
                     otherMemberIds);
         }
-        out.flush();
     }
 
-    private void confirm(NodeConfig config, FoundingOptions foundingOptions)
-            throws NodeStartException {
+    private void confirm(NodeConfig config) throws NodeStartException {
         if (!isConfirmed(config.cluster())) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START, "not confirmed, so nothing was changed");
+            throw new CommandException("not confirmed, so nothing was changed");
         }
         // Probe the members again: one may have been started while the prompt was waiting.
-        foundingOptions.requireNoneRunning(config, GroupSetup.census(config));
+        options.requireNoneRunning(config, GroupSetup.census(config));
     }
 
     private boolean isConfirmed(String cluster) {
-        PrintWriter err = output.err();
-        err.printf("Type the name of the cluster to continue: ");
-        err.flush();
+        output.err().printf("Type the name of the cluster to continue: ");
         try {
             String reply =
                     new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))

@@ -2,6 +2,7 @@ package io.raftlock.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.raftlock.json.LockJson;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockParty;
 import io.raftlock.protocol.ProtocolLimits;
@@ -14,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /** Releases a lock by force, and waits until its holds have ended. */
 @Command(
@@ -32,7 +33,7 @@ import java.util.List;
             "  raft-lock release printers --force --session 7f000"
         },
         mixinStandardHelpOptions = true)
-final class ReleaseCommand extends LeaderCommand {
+final class ReleaseCommand extends OneLockCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
@@ -40,12 +41,6 @@ final class ReleaseCommand extends LeaderCommand {
      * unresponsive client keeps a cached lock until its session ends.
      */
     private static final Duration DEFAULT_EXTRA_WAIT = Duration.ofMinutes(1);
-
-    @Parameters(
-            paramLabel = "LOCK",
-            converter = LockNameConverter.class,
-            description = "Name of the lock.")
-    private String name = "";
 
     @Option(
             names = "--force",
@@ -55,7 +50,6 @@ final class ReleaseCommand extends LeaderCommand {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description =
                     "How long the holders have to finish. The lock then passes on, even if they have not heard of the release.")
     private @Nullable Duration grace;
@@ -76,7 +70,6 @@ final class ReleaseCommand extends LeaderCommand {
     @Option(
             names = "--session",
             paramLabel = "SESSION",
-            converter = SessionIdConverter.class,
             description =
                     "Release only the holds of this session. Required if several holds share the token.")
     private @Nullable SessionId session;
@@ -84,7 +77,6 @@ final class ReleaseCommand extends LeaderCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description =
                     "How long to wait for the holds to end before exiting with 8. Default: until one minute after their deadline.")
     private @Nullable Duration wait;
@@ -113,33 +105,28 @@ final class ReleaseCommand extends LeaderCommand {
     int run(LeaderCalls leader) throws InterruptedException {
         if (grace != null && grace.toMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--grace: found %s, expected at most ten years"
                             .formatted(DurationText.format(grace)));
         }
-        String checkedReason =
-                requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
+        requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
         LockView initialView = LockView.fetch(leader, secret, name);
         if (!isForced) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     initialView.summaryLine() + "; nothing was changed: add --force to release it");
         }
         List<Hold> holds = selectHolds(initialView);
         long graceMillis = grace == null ? Request.ForceRelease.UNTIL_HEARD : grace.toMillis();
+        LongFunction<Request.ForceRelease> requestFor =
+                holdToken ->
+                        new Request.ForceRelease(
+                                secret, initialView.lock().name(), holdToken, graceMillis, reason);
         // The selected hold may be missing because the leader truncated the list of holders.
         // Never send --token 0: no hold has that token, but the leader would read it as "all
         // holds".
         if (holds.isEmpty() && hasUnlistedHolders(initialView) && (token == null || token != 0)) {
-            Request.ForceRelease request =
-                    new Request.ForceRelease(
-                            secret,
-                            initialView.lock().name(),
-                            token == null ? 0 : token,
-                            graceMillis,
-                            checkedReason);
-            return releaseUnlisted(leader, request, initialView);
+            return releaseUnlisted(
+                    leader, requestFor.apply(token == null ? 0 : token), initialView);
         }
         if (holds.isEmpty()) {
             print("unchanged", holds, initialView, "nothing to do");
@@ -148,16 +135,7 @@ final class ReleaseCommand extends LeaderCommand {
         // Release by token, so that a retried request cannot affect the next holder.
         boolean hasFoundHold = false;
         for (long holdToken : tokens(holds)) {
-            hasFoundHold |=
-                    release(
-                            leader,
-                            new Request.ForceRelease(
-                                    secret,
-                                    initialView.lock().name(),
-                                    holdToken,
-                                    graceMillis,
-                                    checkedReason),
-                            holds);
+            hasFoundHold |= release(leader, requestFor.apply(holdToken), holds);
         }
         ReleaseStatus finalStatus =
                 awaitRelease(
@@ -190,14 +168,11 @@ final class ReleaseCommand extends LeaderCommand {
     private int releaseUnlisted(
             LeaderCalls leader, Request.ForceRelease request, LockView initialView)
             throws InterruptedException {
-        Response answer = ask(leader, request, session);
-        if (LeaderCalls.isRefused(answer, ErrorCode.NOT_HOLDER)) {
+        if (!expectDoneOrNotHolder(ask(leader, request, session))) {
             print("unchanged", List.of(), initialView, "nothing to do");
             return ExitCode.OK;
         }
-        LeaderCalls.expect(answer, Response.Done.class);
-        String secret = cluster.adminSecretIfAny();
-        long clockMillis = LockView.fetch(leader, secret, name).clockMillis();
+        long clockMillis = LockView.fetch(leader, request.secret(), name).clockMillis();
         long deadlineMillis =
                 clockMillis
                         + (grace == null ? 0 : grace.toMillis())
@@ -261,7 +236,7 @@ final class ReleaseCommand extends LeaderCommand {
                 && !isFormatTooOld
                 && LeaderCalls.isRefused(answer, ErrorCode.MALFORMED)) {
             isFormatTooOld = true;
-            printNote(
+            output.warn(
                     "before log format 9, the cluster cannot wait for the holder to hear of the release, so this is --grace 0s");
             return ask(leader, request, holder);
         }
@@ -275,7 +250,7 @@ final class ReleaseCommand extends LeaderCommand {
     private Duration announceDeadline(LockView view, List<Hold> holds) {
         List<LockParty> holders = remainingHolders(view, holds);
         if (holders.stream().anyMatch(holder -> holder.untilMillis() == 0)) {
-            printNote(
+            output.warn(
                     "the lock is cached, so it passes on when its client gives it back or its session ends");
             return grace == null ? Duration.ZERO : grace;
         }
@@ -284,18 +259,13 @@ final class ReleaseCommand extends LeaderCommand {
                         .mapToLong(holder -> holder.untilMillis() - view.clockMillis())
                         .reduce(0, Math::max);
         if (leftMillis > 0) {
-            printNote(
+            output.warn(
                     (grace == null && !isFormatTooOld
                                     ? "the hold ends when its holder confirms that it has stopped, or in %s, when it has heard or its lease has ended"
                                     : "the hold ends in %s at the latest")
                             .formatted(LockText.duration(leftMillis)));
         }
         return Duration.ofMillis(leftMillis);
-    }
-
-    private void printNote(String note) {
-        output.err().println("raft-lock: " + note);
-        output.err().flush();
     }
 
     private int report(List<Hold> holds, ReleaseStatus finalStatus) {
@@ -347,7 +317,6 @@ final class ReleaseCommand extends LeaderCommand {
                 view.lock().holders().stream().filter(this::isSelected).map(Hold::of).toList();
         if (token != null && session == null && selectedHolds.size() > 1) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "several holds share token %d: add --session with a session listed by \"raft-lock lock\""
                             .formatted(token));
         }
@@ -377,7 +346,7 @@ final class ReleaseCommand extends LeaderCommand {
         return view.lock().holders().stream()
                 .filter(
                         holder ->
-                                LockText.isReservation(holder)
+                                LockJson.isReservation(holder)
                                         ? tokens.contains(holder.token())
                                         : holds.contains(Hold.of(holder)))
                 .toList();
@@ -395,7 +364,7 @@ final class ReleaseCommand extends LeaderCommand {
                 return status;
             }
             progress.show("waiting for the hold to end: " + status.view().summaryLine());
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 

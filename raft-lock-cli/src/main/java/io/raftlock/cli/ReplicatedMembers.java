@@ -9,6 +9,7 @@ import io.raftlock.server.config.PrintableText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The membership in the cluster's replicated state, with each member's raft and client addresses.
@@ -25,11 +26,8 @@ record ReplicatedMembers(long version, List<Member> entries) {
      * replicate it yet. Ties go to the leader, because only the leader knows which members are
      * {@link MemberState#AWAITED}, that is, yet to be started with a new disk or new addresses.
      */
-    static Optional<ReplicatedMembers> newest(List<NodeAnswer> answers) {
-        return answers.stream()
-                .filter(NodeAnswer.Up.class::isInstance)
-                .map(NodeAnswer.Up.class::cast)
-                .sorted(Comparator.comparing(NodeAnswer.Up::claimsLeadership).reversed())
+    static Optional<ReplicatedMembers> newest(Stream<NodeAnswer.Up> nodes) {
+        return nodes.sorted(Comparator.comparing(NodeAnswer.Up::claimsLeadership).reversed())
                 .flatMap(node -> node.membership().stream())
                 .filter(membership -> membership.version() > 0)
                 .reduce((best, next) -> next.version() > best.version() ? next : best)
@@ -62,7 +60,6 @@ record ReplicatedMembers(long version, List<Member> entries) {
                 .orElseThrow(
                         () ->
                                 new CommandException(
-                                        ExitCode.CANNOT_START,
                                         "there is no member %s: expected one of %s"
                                                 .formatted(
                                                         PrintableText.quoted(id),

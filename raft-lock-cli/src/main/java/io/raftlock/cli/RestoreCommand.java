@@ -7,15 +7,12 @@ import io.raftlock.server.config.NodeConfig;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.membership.Lineage;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /** Creates a new cluster from a backup, when all disks of the old cluster are lost. */
@@ -31,12 +28,12 @@ import java.util.concurrent.Callable;
             "  gunzip -c locks.backup.gz | raft-lock restore - --config /etc/raft-lock/node.yaml"
         })
 final class RestoreCommand implements Callable<Integer> {
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable FoundingOptions options;
+    @Mixin private FoundingOptions options;
 
     @Parameters(paramLabel = "FILE", description = "The backup, or - for standard input.")
-    private @Nullable Path file;
+    private Path file;
 
     @Option(
             names = "--ignore-backup-members",
@@ -45,56 +42,47 @@ final class RestoreCommand implements Callable<Integer> {
     private boolean ignoresBackupMembers;
 
     @Override
-    public Integer call() {
-        FoundingOptions foundingOptions = Objects.requireNonNull(options);
-        NodeConfig config = foundingOptions.loadConfig();
-        try {
-            Backup backup = read(config);
-            FoundingOptions.SurvivingState survivingState =
-                    new FoundingOptions.SurvivingState(
-                            backup.state(),
-                            backup.highestToken(),
-                            backup.taken(),
-                            // A test restore must not attract the clients of the original.
-                            ignoresBackupMembers
-                                    ? Lineage.NONE
-                                    : Lineage.of(backup.state().membership()));
-            // The new cluster's fencing tokens start above this value.
-            long epochBase = foundingOptions.epochBase(survivingState);
-            try (Founder founder = Founder.open(config)) {
+    public Integer call() throws BackupException, NodeStartException {
+        NodeConfig config = options.loadConfig();
+        Backup backup = read(config);
+        FoundingOptions.SurvivingState survivingState =
+                new FoundingOptions.SurvivingState(
+                        backup.state(),
+                        backup.highestToken(),
+                        backup.taken(),
+                        // A test restore must not attract the clients of the original.
+                        ignoresBackupMembers
+                                ? Lineage.NONE
+                                : Lineage.of(backup.state().membership()));
+        // The new cluster's fencing tokens start above this value.
+        long epochBase = options.epochBase(survivingState);
+        try (Founder founder = Founder.open(config)) {
 
-                if (FoundingOptions.reportIfResumed(config, founder, output)) {
-                    return ExitCode.OK;
-                }
-                requireEmpty(founder, config);
-                long graceMillis = foundingOptions.graceMillis(founder, survivingState);
-                foundingOptions.requireNoneRunning(config, output);
-                if (!ignoresBackupMembers) {
-                    foundingOptions.requireNoBackupMemberRunning(config, backup.state(), output);
-                }
-                output.messageWriter().printf("The backup was taken at %s.%n", backup.taken());
-                FoundingOptions.printRestoredContents(survivingState, graceMillis, output);
-                FoundingOptions.createCluster(
-                        config, founder, survivingState, epochBase, graceMillis, output);
+            if (FoundingOptions.reportIfResumed(config, founder, output)) {
                 return ExitCode.OK;
             }
-        } catch (BackupException | NodeStartException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(refused.getMessage()));
+            requireEmpty(founder, config);
+            long graceMillis = options.graceMillis(founder, survivingState);
+            options.requireNoneRunning(config, output);
+            if (!ignoresBackupMembers) {
+                options.requireNoBackupMemberRunning(config, backup.state(), output);
+            }
+            output.messageWriter().printf("The backup was taken at %s.%n", backup.taken());
+            FoundingOptions.printRestoredContents(survivingState, graceMillis, output);
+            FoundingOptions.createCluster(
+                    config, founder, survivingState, epochBase, graceMillis, output);
+            return ExitCode.OK;
         }
     }
 
     private Backup read(NodeConfig config) {
-        Path backupFile = Objects.requireNonNull(file);
-        Backup backup = BackupInput.read(backupFile);
+        Backup backup = BackupInput.read(file);
         if (!backup.cluster().equals(config.cluster())) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("%s is a backup of cluster \"%s\", but the configuration is for cluster"
                                     + " \"%s\": use another backup, or correct \"cluster\"")
                             .formatted(
-                                    BackupInput.nameOf(backupFile),
-                                    backup.cluster(),
-                                    config.cluster()));
+                                    BackupInput.nameOf(file), backup.cluster(), config.cluster()));
         }
         return backup;
     }
@@ -102,7 +90,6 @@ final class RestoreCommand implements Callable<Integer> {
     private static void requireEmpty(Founder founder, NodeConfig config) {
         if (founder.hasData()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("data directory %s already contains a node's data: use \"raft-lock recover\""
                                     + " if this is the last surviving node, or else use an empty"
                                     + " directory")

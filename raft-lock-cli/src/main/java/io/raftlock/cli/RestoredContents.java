@@ -16,7 +16,6 @@ import io.raftlock.server.lock.User;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -86,12 +85,12 @@ final class RestoredContents {
     }
 
     private static String text(Quota quota) {
-        int limit = quota.most();
+
         return "%d %s for %s %s"
                 .formatted(
-                        limit,
-                        word(quota.resource()),
-                        word(quota.scope()),
+                        quota.most(),
+                        LockText.word(quota.resource()),
+                        LockText.word(quota.scope()),
                         PrintableText.quoted(quota.name()));
     }
 
@@ -115,10 +114,6 @@ final class RestoredContents {
         return "%s (%d permits)".formatted(LockText.name(limit.name()), limit.permits());
     }
 
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
     /** Returns all entries as JSON, without truncation. */
     ObjectNode json() {
         ObjectNode root = JsonText.object();
@@ -129,9 +124,9 @@ final class RestoredContents {
         for (Quota quota : snapshot.quotas()) {
             root.withArray("quotas")
                     .addObject()
-                    .put("scope", word(quota.scope()))
+                    .put("scope", LockText.word(quota.scope()))
                     .put("name", quota.name())
-                    .put("resource", word(quota.resource()))
+                    .put("resource", LockText.word(quota.resource()))
                     .put("most", quota.most());
         }
         for (LockRecord reservation : reservations) {

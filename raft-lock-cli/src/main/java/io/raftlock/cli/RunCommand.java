@@ -29,7 +29,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Runs a command under a lock. */
@@ -65,11 +65,16 @@ final class RunCommand implements Callable<Integer> {
             Duration.ofMillis(ProtocolLimits.MAX_SESSION_TTL_MILLIS);
     private static final int MAX_EXIT_CODE = 255;
 
+    /**
+     * The timeout of the ping in {@link #checkCompatibility}. A healthy cluster responds sooner.
+     */
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+
     private final JobControl.Source controls;
 
-    @Spec private @Nullable CommandSpec spec;
+    @Spec private CommandSpec spec;
 
-    @Mixin private @Nullable ClusterOptions cluster;
+    @Mixin private ConnectionOptions cluster;
 
     @Parameters(
             index = "0",
@@ -89,7 +94,6 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = {"-w", "--wait"},
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description = "How long to wait for the lock; 0s does not wait. Default: no limit.")
     private @Nullable Duration wait;
 
@@ -118,7 +122,6 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description =
                     "How long the lock stays held if this machine dies (default: 10s). A longer TTL lets the command survive longer outages.")
     private Duration ttl = Duration.ofSeconds(10);
@@ -126,7 +129,6 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--min-hold",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description = "Keep the lock for at least this long, even if the command ends sooner.")
     private Duration minHold = Duration.ZERO;
 
@@ -148,7 +150,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        CommandLine commandLine = spec.commandLine();
         try (ReportWriter err = new ReportWriter(commandLine.getErr())) {
             JobControl control = controls.open();
             validateOptions(commandLine.getParseResult().originalArgs());
@@ -162,7 +164,6 @@ final class RunCommand implements Callable<Integer> {
 
     private static CommandException cannotRun(IOException failure) {
         return new CommandException(
-                ExitCode.CANNOT_START,
                 "cannot run a command (%s): this requires the raft-lock script, and Linux with bash and setsid on the PATH"
                         .formatted(failure.getMessage()));
     }
@@ -170,10 +171,7 @@ final class RunCommand implements Callable<Integer> {
     /** Reports failures like events, so that a signal still ends a run whose output is blocked. */
     private int runAndReport(JobControl control, ReportWriter err) throws InterruptedException {
         try {
-            return run(
-                    Objects.requireNonNull(cluster),
-                    control,
-                    new RunReport(name, isJson, isQuiet, err));
+            return run(control, new RunReport(name, isJson, isQuiet, err));
         } catch (RuntimeException failure) {
             StringWriter text = new StringWriter();
             int exitCode = Main.reportFailure(failure, new PrintWriter(text));
@@ -182,19 +180,17 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private int run(ClusterOptions clusterOptions, JobControl control, RunListener report)
-            throws InterruptedException {
+    private int run(JobControl control, RunListener report) throws InterruptedException {
         try {
             RaftLockClient client =
-                    clusterOptions
-                            .clientBuilder()
+                    cluster.clientBuilder()
                             .clientName("raft-lock run")
                             .sessionTtl(ttl)
                             .requestTimeout(REQUEST_TIMEOUT)
                             .build();
             try {
                 Wanted lockToAcquire = mode.selectLock(client, name, options());
-                clusterOptions.checkCompatibility(client);
+                checkCompatibility(client);
                 Runnable ping = () -> client.ping(REQUEST_TIMEOUT);
                 return new LockedRun(lockToAcquire, ping, ttl, conflictCode, control, report)
                         .run(command, isNonblocking ? Duration.ZERO : wait);
@@ -205,12 +201,37 @@ final class RunCommand implements Callable<Integer> {
         } catch (IOException failure) {
             throw cannotRun(failure);
         } catch (LockRefusedException refused) {
-            throw new CommandException(ExitCode.CANNOT_START, explain(refused));
+            throw new CommandException(explain(refused));
         } catch (IllegalArgumentException invalid) {
-            throw new CommandException(ExitCode.CANNOT_START, String.valueOf(invalid.getMessage()));
+            throw new CommandException(invalid);
         } catch (LockException unavailable) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE, "the command was not run: " + unavailable.getMessage());
+        }
+    }
+
+    /**
+     * Reports a mistake in the TLS options, or nodes that are too old. Either would otherwise leave
+     * the client retrying until it times out.
+     *
+     * @throws CommandException if waiting would not help
+     */
+    private void checkCompatibility(RaftLockClient client) {
+        try {
+            Duration _ = client.ping(PING_TIMEOUT);
+        } catch (LockException unanswered) {
+            // The probe throws if the nodes require TLS or are too old. If another failure
+            // persists, the caller's next request reports it.
+            try (StatusProbe probe = new StatusProbe(cluster.anonymousCalls())) {
+                List<Endpoint> nodes = cluster.resolve();
+                Optional<String> rejection = probe.ask(nodes).rejectedCertificates();
+                for (int tried = nodes.size(); rejection.isPresent(); tried += nodes.size()) {
+                    if (tried >= LeaderCalls.MAX_WRONG_NODES_IN_A_ROW) {
+                        throw new CommandException(ExitCode.UNAVAILABLE, rejection.get());
+                    }
+                    rejection = probe.ask(nodes).rejectedCertificates();
+                }
+            }
         }
     }
 
@@ -234,12 +255,10 @@ final class RunCommand implements Callable<Integer> {
         int delimiter = originalArgs.indexOf("--");
         if (delimiter < 0 || delimiter >= originalArgs.size() - command.size()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "expected -- between the lock and the command, as in: raft-lock run nightly -- ./report.sh");
         }
         if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--ttl: found %s, expected at least %s and at most %s"
                             .formatted(
                                     DurationText.format(ttl),
@@ -248,14 +267,11 @@ final class RunCommand implements Callable<Integer> {
         }
         if (conflictCode < 0 || conflictCode > MAX_EXIT_CODE) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--conflict-exit-code: found %d, expected 0 to %d"
                             .formatted(conflictCode, MAX_EXIT_CODE));
         }
         if (isNonblocking && wait != null) {
-            throw new CommandException(
-                    ExitCode.CANNOT_START,
-                    "--nonblock and --wait cannot be combined: use one of them");
+            throw new CommandException("--nonblock and --wait cannot be combined: use one of them");
         }
     }
 

@@ -29,8 +29,7 @@ record SearchFailure(
             if (failure != null
                     && failure.kind() == Kind.INCOMPATIBLE
                     && nodes.stream().allMatch(each -> transport.failureAt(each).isPresent())) {
-                return Optional.of(
-                        new CommandException(ExitCode.CANNOT_START, node + " " + failure.reason()));
+                return Optional.of(new CommandException(node + " " + failure.reason()));
             }
         }
         return transport.wrongNodesInARow()

@@ -25,7 +25,6 @@ import picocli.CommandLine.Spec;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -49,7 +48,7 @@ final class ServerCommand implements Callable<Integer> {
     /** The process's exit code once the node has stopped. */
     private volatile int exitCode = ExitCode.OK;
 
-    @Spec private @Nullable CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Option(
             names = "--config",
@@ -67,15 +66,9 @@ final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            if (isCheck) {
-                return check();
-            }
-            return serve();
+            return isCheck ? check() : serve();
         } catch (NodeStartException cannotStart) {
-            Objects.requireNonNull(spec)
-                    .commandLine()
-                    .getErr()
-                    .println("raft-lock: " + cannotStart.getMessage());
+            spec.commandLine().getErr().println("raft-lock: " + cannotStart.getMessage());
             return cannotStart.getCause() instanceof NodeRemovedException
                     ? ExitCode.REMOVED
                     : ExitCode.CANNOT_START;
@@ -102,7 +95,7 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private int check() throws NodeStartException {
-        CommandLine commandLine = Objects.requireNonNull(spec).commandLine();
+        CommandLine commandLine = spec.commandLine();
         Consumer<String> report = text -> commandLine.getErr().println("raft-lock: " + text);
         ConfigLoader loader = ConfigLoader.of(config);
         loader.misspelt(System.getenv().keySet()).forEach(report);

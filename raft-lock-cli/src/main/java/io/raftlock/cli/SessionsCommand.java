@@ -24,7 +24,7 @@ import java.util.List;
         },
         mixinStandardHelpOptions = true)
 final class SessionsCommand extends LeaderCommand {
-    @Mixin private Listing listing = new Listing();
+    @Mixin private Listing listing;
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {

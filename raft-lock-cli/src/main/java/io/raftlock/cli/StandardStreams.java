@@ -32,7 +32,6 @@ final class StandardStreams {
         }
         if (target.startsWith("/dev/pts/") || target.startsWith("/dev/tty")) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "a backup cannot be read from or written to a terminal: " + advice);
         }
     }
@@ -49,7 +48,6 @@ final class StandardStreams {
             }
         }
         throw new CommandException(
-                ExitCode.CANNOT_START,
                 ("cannot write a temporary file (%s): specify a writable directory with"
                                 + " RAFT_LOCK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY")
                         .formatted(failures.get(0)));

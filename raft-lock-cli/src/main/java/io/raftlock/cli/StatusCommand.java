@@ -2,22 +2,18 @@ package io.raftlock.cli;
 
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
-import io.raftlock.server.config.DurationText;
+import io.raftlock.server.raft.Polling;
 import io.raftlock.server.tls.CertificateStatus;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 
 /** Shows the status of each node of a cluster. */
 @Command(
@@ -34,33 +30,20 @@ import java.util.concurrent.Callable;
 final class StatusCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    @Mixin private Output output = new Output();
+    @Mixin private Output output;
 
-    @Mixin private @Nullable ConnectionOptions targets;
+    @Mixin private ConnectionOptions targets;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = TimeConverter.class,
             description = "How long to wait for a leader, such as 30s.")
     private Duration wait = Duration.ZERO;
 
-    static final class TimeConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            try {
-                return DurationText.parse(text);
-            } catch (IllegalArgumentException invalid) {
-                throw new TypeConversionException(invalid.getMessage());
-            }
-        }
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        ConnectionOptions connectionOptions = Objects.requireNonNull(targets);
-        List<Endpoint> endpoints = connectionOptions.resolve();
-        try (StatusProbe probe = new StatusProbe(connectionOptions.anonymousCalls())) {
+        List<Endpoint> endpoints = targets.resolve();
+        try (StatusProbe probe = new StatusProbe(targets.anonymousCalls())) {
             StatusReport report = pollForLeader(probe, endpoints);
             Map<String, String> securityWarnings = probe.securityWarnings(report);
             output.print(StatusJson.render(report, securityWarnings), StatusText.render(report));
@@ -98,13 +81,13 @@ final class StatusCommand implements Callable<Integer> {
 
     private StatusReport pollForLeader(StatusProbe probe, List<Endpoint> endpoints)
             throws InterruptedException {
-        long startNanos = System.nanoTime();
+        BooleanSupplier isOverdue = Polling.deadlineIn(wait);
         StatusReport report = probe.ask(endpoints);
         while (report.leader().isEmpty()
                 && report.split().isEmpty()
                 && report.rejectedCertificates().isEmpty()
-                && System.nanoTime() - startNanos < wait.toNanos()) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
+                && !isOverdue.getAsBoolean()) {
+            Thread.sleep(POLL_INTERVAL);
             report = probe.ask(endpoints);
         }
         return report;

@@ -42,8 +42,7 @@ final class StatusProbe implements AutoCloseable {
         if (report.nodeStatuses().isEmpty()) {
             for (NodeAnswer.Down down : report.unanswered()) {
                 if (down.kind() == NoAnswerException.Kind.INCOMPATIBLE) {
-                    throw new CommandException(
-                            ExitCode.CANNOT_START, down.endpoint().address() + " " + down.why());
+                    throw new CommandException(down.endpoint().address() + " " + down.why());
                 }
             }
         }

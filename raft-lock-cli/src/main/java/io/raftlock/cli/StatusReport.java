@@ -5,8 +5,8 @@ import io.raftlock.protocol.Response.MemberView;
 import io.raftlock.protocol.Response.NodeStatus;
 import io.raftlock.server.metrics.ClusterHealth;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -89,7 +89,7 @@ record StatusReport(List<NodeAnswer> answers) {
     /** Whether the node does not answer this command, although the leader is in contact with it. */
     boolean isReachedOnlyByLeader(NodeAnswer node) {
         return node instanceof NodeAnswer.Down
-                && leader().flatMap(this::reporterOf).flatMap(NodeAnswer.Up::view).stream()
+                && reporter().flatMap(NodeAnswer.Up::view).stream()
                         .flatMap(view -> view.members().stream())
                         .filter(MemberView::isReachable)
                         .anyMatch(view -> view.member().addresses().id().equals(node.name()));
@@ -109,7 +109,7 @@ record StatusReport(List<NodeAnswer> answers) {
 
     /** Returns the clusters that the nodes form, if there is more than one. */
     Optional<ClusterSplit> split() {
-        return ClusterSplit.find(answers);
+        return ClusterSplit.find(answered());
     }
 
     /** Returns a report for each cluster. */
@@ -125,7 +125,7 @@ record StatusReport(List<NodeAnswer> answers) {
     /** Returns the endpoints of the known members that have not been queried yet. */
     List<Endpoint> unqueriedEndpoints() {
         return clusters().stream()
-                .flatMap(cluster -> ReplicatedMembers.newest(cluster.answers()).stream())
+                .flatMap(cluster -> ReplicatedMembers.newest(cluster.answered()).stream())
                 .flatMap(members -> members.unqueriedEndpoints(answers).stream())
                 .distinct()
                 .toList();
@@ -136,7 +136,7 @@ record StatusReport(List<NodeAnswer> answers) {
      * leader. Empty if there is no leader.
      */
     Optional<ClusterHealth> health() {
-        return leader().flatMap(this::reporterOf).flatMap(NodeAnswer.Up::health);
+        return reporter().flatMap(NodeAnswer.Up::health);
     }
 
     /** Whether the cluster can grant locks. Empty if the leader does not report this. */
@@ -144,13 +144,20 @@ record StatusReport(List<NodeAnswer> answers) {
         if (leader().isEmpty()) {
             return Optional.of(false);
         }
-        return leader().flatMap(this::reporterOf)
-                .flatMap(NodeAnswer.Up::progress)
-                .map(ClusterHealth::canGrant);
+        return reporter().flatMap(NodeAnswer.Up::progress).map(ClusterHealth::canGrant);
     }
 
-    private Optional<NodeAnswer.Up> reporterOf(Leader leader) {
-        return answered().filter(node -> node.name().equals(leader.reporterId())).findFirst();
+    /** Returns the node that has reported the leader, if there is a leader. */
+    private Optional<NodeAnswer.Up> reporter() {
+        return leader().flatMap(
+                        leader ->
+                                answered()
+                                        .filter(node -> node.name().equals(leader.reporterId()))
+                                        .findFirst());
+    }
+
+    Optional<NodeAnswer> answerOf(String id) {
+        return answers.stream().filter(answer -> answer.name().equals(id)).findFirst();
     }
 
     /**
@@ -200,9 +207,16 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     RaftMembership membership() {
-        return split().isPresent()
-                ? new RaftMembership(answers, List.of(), Optional.empty())
-                : RaftMembership.of(answers, leader());
+        if (split().isPresent()) {
+            return new RaftMembership(answers, List.of(), Optional.empty());
+        }
+        List<String> addressesInLeaderLog =
+                leader().map(Leader::id)
+                        .flatMap(this::answerOf)
+                        .map(RaftMembership::membersInLogOf)
+                        .orElse(List.of());
+        return new RaftMembership(
+                answers, addressesInLeaderLog, ReplicatedMembers.newest(answered()));
     }
 
     /** Returns a line for each log index at which nodes of one cluster have different states. */
@@ -211,10 +225,13 @@ record StatusReport(List<NodeAnswer> answers) {
     }
 
     private List<String> digestMismatches() {
-        TreeMap<Long, List<NodeStatus>> byIndex = new TreeMap<>();
-        for (NodeStatus status : nodeStatuses()) {
-            byIndex.computeIfAbsent(status.appliedIndex(), index -> new ArrayList<>()).add(status);
-        }
+        Map<Long, List<NodeStatus>> byIndex =
+                nodeStatuses().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        NodeStatus::appliedIndex,
+                                        TreeMap::new,
+                                        Collectors.toList()));
         return byIndex.values().stream()
                 .filter(
                         nodesAtIndex ->

@@ -24,9 +24,9 @@ import java.util.List;
         },
         mixinStandardHelpOptions = true)
 final class StoredCommand extends LeaderCommand {
-    @Mixin private Listing listing = new Listing();
+    @Mixin private Listing listing;
 
-    @Mixin private StoredKindOption kind = new StoredKindOption();
+    @Mixin private StoredKindOption kind;
 
     @Parameters(
             paramLabel = "PREFIX",

@@ -62,7 +62,6 @@ record TimeText(ZonedDateTime now) {
             return parts.matches() ? dayOrTime(parts, start) : ago(text);
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     ("%s: found %s, expected a time such as 2h (ago), 03:12, yesterday,"
                                     + " \"2026-12-30 03:12\" or 2026-12-30T03:12:00Z")
                             .formatted(option, PrintableText.quoted(text)));

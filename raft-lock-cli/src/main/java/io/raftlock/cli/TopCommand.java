@@ -57,7 +57,6 @@ final class TopCommand extends LeaderCommand {
     int run(LeaderCalls leader) throws InterruptedException {
         if (limit < 1 || limit > MAX_LIMIT) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--limit: found %d, expected 1 to %d".formatted(limit, MAX_LIMIT));
         }
         String checkedPrefix = requireMaxBytes("--prefix", prefix, ProtocolLimits.MAX_NAME_BYTES);

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Runs the common commands against an in-memory node, so that {@code scripts/class-data} can record
@@ -51,10 +52,10 @@ final class TrainingRun {
                             .formatted(node.address()));
             Map<String, String> environment = Map.of(NodeSource.ENDPOINTS_VARIABLE, node.address());
             for (String command : COMMANDS) {
-                String[] words = command.split(" ", -1);
-                for (int index = 0; index < words.length; index++) {
-                    words[index] = words[index].replace("DIR", args[0]);
-                }
+                String[] words =
+                        Stream.of(command.split(" ", -1))
+                                .map(word -> word.replace("DIR", args[0]))
+                                .toArray(String[]::new);
                 int code = Main.commandLine(environment, ForkingControl::new, words).execute(words);
                 System.out.println(command + ": exit code " + code);
             }

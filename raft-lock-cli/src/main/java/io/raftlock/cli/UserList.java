@@ -12,7 +12,6 @@ import io.raftlock.server.config.PrintableText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -86,12 +85,8 @@ record UserList(List<User> users, Set<String> secretOnly) {
         return rights.isEmpty()
                 ? "do nothing"
                 : rights.stream()
-                        .map(right -> actionName(right) + " " + describeScope(right))
+                        .map(right -> LockText.word(right.action()) + " " + describeScope(right))
                         .collect(Collectors.joining(", "));
-    }
-
-    private static String actionName(Right right) {
-        return right.action().toString().toLowerCase(Locale.ROOT);
     }
 
     private static String describeScope(Right right) {

@@ -45,7 +45,6 @@ final class UserOptions {
                         .or(() -> variables.apply(SECRET_FILE_VARIABLE).map(Path::of));
         if (user.isPresent() != file.isPresent()) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     user.isPresent()
                             ? "the user \"%s\" needs a secret: pass --secret-file FILE or set %s"
                                     .formatted(user.get(), SECRET_FILE_VARIABLE)
@@ -61,7 +60,6 @@ final class UserOptions {
             return new Login(user, secret);
         }
         throw new CommandException(
-                ExitCode.CANNOT_START,
                 "%s must contain one line, the secret of \"%s\"".formatted(file, user));
     }
 }

@@ -9,8 +9,6 @@ import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.PrintableText;
 
-import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +17,6 @@ import picocli.CommandLine.Parameters;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 
 /** Shows and changes the users of a cluster and their rights, with a method for each subcommand. */
 @Command(
@@ -65,7 +62,7 @@ final class UsersCommand {
         private String name = "";
 
         @Parameters(index = "1", paramLabel = "RIGHT", description = RIGHT_DESCRIPTION)
-        private @Nullable RightName action;
+        private RightName action;
 
         @Parameters(
                 index = "2",
@@ -76,7 +73,7 @@ final class UsersCommand {
         private String prefix = "";
 
         private Right right() {
-            return new Right(Objects.requireNonNull(action).action, prefix);
+            return new Right(action.action, prefix);
         }
     }
 
@@ -84,17 +81,16 @@ final class UsersCommand {
      * The options shared by all subcommands: the cluster, the credentials and the output format.
      */
     static final class CommonOptions {
-        @Mixin private Output output = new Output();
+        @Mixin private Output output;
 
-        @Mixin private @Nullable ClusterOptions cluster;
+        @Mixin private ConnectionOptions cluster;
 
         /**
          * Asks the leader to make the change, and throws a {@link CommandException} if it refuses.
          */
         private void change(UserChange change) throws InterruptedException {
-            ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
-            String secret = clusterOptions.adminSecret();
-            try (LeaderCalls calls = clusterOptions.openLeaderCalls()) {
+            String secret = cluster.adminSecret();
+            try (LeaderCalls calls = cluster.openLeaderCalls()) {
                 calls.ask(new Request.ChangeUser(secret, change), Response.Done.class);
             }
         }
@@ -104,9 +100,8 @@ final class UsersCommand {
         }
 
         private UserList read() throws InterruptedException {
-            ClusterOptions clusterOptions = Objects.requireNonNull(cluster);
-            String secret = clusterOptions.adminSecret();
-            try (LeaderCalls calls = clusterOptions.openLeaderCalls()) {
+            String secret = cluster.adminSecret();
+            try (LeaderCalls calls = cluster.openLeaderCalls()) {
                 return UserList.read(calls, secret);
             }
         }
@@ -118,10 +113,9 @@ final class UsersCommand {
                     "Lists the users and their rights. \"secret or certificate\" marks a secret from before log format 9: renew it to shut out certificates with the user's name.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users list --user ops --secret-file ops.secret")
-    int list(@Mixin CommonOptions options) throws InterruptedException {
+    void list(@Mixin CommonOptions options) throws InterruptedException {
         UserList list = options.read();
         options.output.print(list.json(), list.table());
-        return ExitCode.OK;
     }
 
     @Command(
@@ -131,7 +125,7 @@ final class UsersCommand {
                             + " rights until they are granted.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users add billing > billing.secret")
-    int add(
+    void add(
             @Mixin CommonOptions options,
             @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name,
             @Option(
@@ -150,14 +144,12 @@ final class UsersCommand {
         boolean isAnyone = name.equals(ANYONE);
         if (isAnyone && isAdministrator) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "\"anyone\" stands for clients without credentials: give the administrator another name");
         }
         // The cluster makes its first user an administrator, and never becomes open again.
         boolean isFirst = !isAnyone && isOpen(options.list());
         if (isFirst && !isAdministrator) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "the first user administers the cluster: add an administrator before %s, as in \"raft-lock users add ops --admin\""
                             .formatted(PrintableText.quoted(name)));
         }
@@ -165,11 +157,10 @@ final class UsersCommand {
         String secret = hasSecret ? newSecret() : "";
         options.change(new UserChange.Add(name, hasSecret ? Login.hash(secret) : ""));
         // The secret is shown first, so that it is not lost if the grant fails.
-        int exitCode = show(options, "added", name, secret);
+        show(options, "added", name, secret);
         if (isAdministrator && !isFirst) {
             options.change(new UserChange.Grant(name, Right.ADMINISTER_ALL));
         }
-        return exitCode;
     }
 
     /** Whether a cluster with these users serves everyone. */
@@ -184,20 +175,20 @@ final class UsersCommand {
                             + " the user's sessions end.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users renew billing > billing.secret")
-    int renew(
+    void renew(
             @Mixin CommonOptions options,
             @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
             throws InterruptedException {
         String secret = newSecret();
         options.change(new UserChange.Renew(name, Login.hash(secret)));
-        return show(options, "renewed the secret of", name, secret);
+        show(options, "renewed the secret of", name, secret);
     }
 
     /**
      * Prints the result. In text mode, a new secret is all that goes to standard output, so that it
      * can be redirected to a file.
      */
-    private static int show(CommonOptions options, String verb, String name, String secret) {
+    private static void show(CommonOptions options, String verb, String name, String secret) {
         String message = verb + " " + PrintableText.quoted(name);
         ObjectNode json = JsonText.object().put("user", name);
         if (secret.isEmpty()) {
@@ -214,7 +205,6 @@ final class UsersCommand {
                                 .formatted(name));
             }
         }
-        return ExitCode.OK;
     }
 
     private static String newSecret() {
@@ -228,12 +218,12 @@ final class UsersCommand {
             description = "Removes a user, which ends its sessions and releases their locks.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users remove billing")
-    int remove(
+    void remove(
             @Mixin CommonOptions options,
             @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
             throws InterruptedException {
         options.change(new UserChange.Remove(name));
-        return show(options, "removed", name, "");
+        show(options, "removed", name, "");
     }
 
     @Command(
@@ -244,10 +234,10 @@ final class UsersCommand {
                 "  raft-lock users grant billing acquire orders/",
                 "  raft-lock users grant anyone inspect"
             })
-    int grant(@Mixin CommonOptions options, @Mixin RightArguments arguments)
+    void grant(@Mixin CommonOptions options, @Mixin RightArguments arguments)
             throws InterruptedException {
         options.change(new UserChange.Grant(arguments.name, arguments.right()));
-        return showRights(options, arguments.name);
+        showRights(options, arguments.name);
     }
 
     @Command(
@@ -258,7 +248,7 @@ final class UsersCommand {
                             + " them.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users revoke billing acquire orders/")
-    int revoke(@Mixin CommonOptions options, @Mixin RightArguments arguments)
+    void revoke(@Mixin CommonOptions options, @Mixin RightArguments arguments)
             throws InterruptedException {
         boolean hadRight =
                 options.list().stream()
@@ -269,14 +259,11 @@ final class UsersCommand {
         options.change(new UserChange.Revoke(arguments.name, arguments.right()));
         requireNoAccess(options.list(), arguments.name, arguments.right());
         if (!hadRight) {
-            options.output
-                    .err()
-                    .printf(
-                            "raft-lock: %s did not have this right, so nothing was revoked%n",
-                            PrintableText.quoted(arguments.name));
-            options.output.err().flush();
+            options.output.warn(
+                    PrintableText.quoted(arguments.name)
+                            + " did not have this right, so nothing was revoked");
         }
-        return showRights(options, arguments.name);
+        showRights(options, arguments.name);
     }
 
     /** Throws a {@link CommandException} if the user keeps any part of the revoked right. */
@@ -307,7 +294,7 @@ final class UsersCommand {
                 right.prefix().startsWith(other.prefix()) ? right.prefix() : other.prefix());
     }
 
-    private static int showRights(CommonOptions options, String name) throws InterruptedException {
+    private static void showRights(CommonOptions options, String name) throws InterruptedException {
         UserList list = options.read();
         list.users().stream()
                 .filter(user -> user.name().equals(name))
@@ -318,6 +305,5 @@ final class UsersCommand {
                                         PrintableText.quoted(name)
                                                 + " may "
                                                 + UserList.rights(user.rights())));
-        return ExitCode.OK;
     }
 }

@@ -4,7 +4,6 @@ import io.raftlock.server.config.DurationText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -19,19 +18,12 @@ import java.time.temporal.ChronoUnit;
         },
         footer = {"  raft-lock watch orders/42", "  raft-lock watch nightly --until-free --json"},
         mixinStandardHelpOptions = true)
-final class WatchCommand extends LeaderCommand {
+final class WatchCommand extends OneLockCommand {
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
-
-    @Parameters(
-            paramLabel = "LOCK",
-            converter = LockNameConverter.class,
-            description = "Name of the lock.")
-    private String name = "";
 
     @Option(
             names = "--interval",
             paramLabel = "TIME",
-            converter = StatusCommand.TimeConverter.class,
             description = "How often to poll (default: 200ms).")
     private Duration interval = Duration.ofMillis(200);
 
@@ -44,7 +36,6 @@ final class WatchCommand extends LeaderCommand {
     int run(LeaderCalls leader) throws InterruptedException {
         if (interval.compareTo(MIN_INTERVAL) < 0) {
             throw new CommandException(
-                    ExitCode.CANNOT_START,
                     "--interval: found %s, expected at least %s"
                             .formatted(
                                     DurationText.format(interval),
@@ -76,7 +67,7 @@ final class WatchCommand extends LeaderCommand {
     private LockView awaitChange(LeaderCalls leader, String secret, LockView lastView)
             throws InterruptedException {
         while (true) {
-            Thread.sleep(interval.toMillis());
+            Thread.sleep(interval);
             try {
                 LockView currentView = LockView.fetchWithStoredState(leader, secret, name);
                 if (!currentView.lock().equals(lastView.lock())

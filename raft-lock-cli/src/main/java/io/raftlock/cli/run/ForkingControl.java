@@ -23,7 +23,7 @@ public final class ForkingControl implements JobControl {
 
     @Override
     public Optional<ReceivedSignal> awaitSignal(Duration timeout) throws InterruptedException {
-        Thread.sleep(timeout.toMillis());
+        Thread.sleep(timeout);
         return Optional.empty();
     }
 

@@ -87,7 +87,7 @@ final class Supervisor {
             // No timeout: the lock must stay held for as long as any process survives.
             while (!job.hasEnded()) {
                 job.kill();
-                Thread.sleep(POLL_INTERVAL.toMillis());
+                Thread.sleep(POLL_INTERVAL);
             }
         }
         listener.ended(job.exitCode());
