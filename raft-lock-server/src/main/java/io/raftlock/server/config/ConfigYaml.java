@@ -156,9 +156,7 @@ final class ConfigYaml {
 
     private void readScalar(String key, Event value) {
         if (value instanceof ScalarEvent scalar) {
-            // A key without a value is unset, but a list entry without one is a mistake.
-            String nothing = key.endsWith("]") ? "" : null;
-            config.set(key, scalar.isPlain() && isEmpty(scalar) ? nothing : scalar.getValue());
+            config.set(key, isNull(scalar) ? "" : scalar.getValue());
             if (scalar.getAnchor() != null
                     || (scalar.getTag() != null && !PLAIN_TAG.matcher(scalar.getTag()).matches())
                     || (key.equals(ConfigKeys.ADMIN_SECRET.name()) && goesOnInComment(scalar))) {

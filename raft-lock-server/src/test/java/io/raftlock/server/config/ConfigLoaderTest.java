@@ -328,6 +328,13 @@ class ConfigLoaderTest {
         assertRefused(text, ":1: expected nested keys");
     }
 
+    /** As a template writes it if its variable is not set. */
+    @ParameterizedTest
+    @ValueSource(strings = {"hold-format:", "admin-secret:", "api-address:"})
+    void aKeyWithoutAValueDoesNotFallBackOnItsDefault(String line) throws IOException {
+        assertRefused(VALID + line + "\n", line.substring(0, line.indexOf(':')) + ": found");
+    }
+
     @Test
     void theLongestListAndValueThatFitAreRead() throws IOException {
         String hosts =
