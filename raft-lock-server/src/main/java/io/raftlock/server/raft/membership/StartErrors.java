@@ -21,8 +21,8 @@ public final class StartErrors {
     }
 
     static String rivalled(GroupSettings settings, List<String> rivals) {
-        return ("node %s stops, because two clusters named %s would grant the same locks: its own, and that of %s in \"members\". Choose one to keep,"
-                        + " and start the other's nodes with empty data directories (docs/operate/runbook.md, \"Two clusters\")")
+        return ("node %s stops, because two clusters named %s would grant the same locks: its own, and that of %s in \"members\". If they are meant to be separate, correct that list."
+                        + " Otherwise keep one, and start the other's nodes with empty data directories (docs/operate/runbook.md, \"Two clusters\")")
                 .formatted(settings.nodeId(), settings.cluster(), String.join(", ", rivals));
     }
 
