@@ -182,6 +182,20 @@ class EarlyHandOverTest extends SimulatedClient {
     }
 
     @Test
+    void aLongWaiterWhoseRenewalIsResentDoesNotWaitForTheNextKeepAlive() {
+        loop.advance(Duration.ofMillis(1_100));
+        cluster.responseArrives = (response, push) -> push;
+        server.strangerUnlocks("k");
+        loop.advance(ROUND_TRIP.multipliedBy(2));
+        assertThat(waiter).isNotDone();
+
+        cluster.responseArrives = (response, push) -> true;
+        cluster.cutConnections();
+        loop.advance(Duration.ofMillis(200));
+        assertThat(valueOf(waiter).token().value()).isGreaterThan(ticket);
+    }
+
+    @Test
     void aLongWaiterGetsATokenAboveThoseThatAGuardHasForgotten() {
         HighWaterMarks marks = new HighWaterMarks(1);
         for (String name : new String[] {"a", "b"}) {

@@ -434,6 +434,11 @@ public final class SessionKeeper
     }
 
     @Override
+    public void poll(ClientSession current) {
+        keepAlives.send(current);
+    }
+
+    @Override
     public void confirmed(ClientSession current) {
         leaseWatch.confirmed(current);
     }

@@ -91,13 +91,15 @@ final class TicketRenewals {
             Response.Grant renewed =
                     response instanceof Response.Granted granted ? granted.grant() : old;
             boolean isWaiting = lowestTokens.replace(old.number(), PENDING, renewed.token());
-            // After a refusal or a stored response, the hold may have ended. The next keep-alive
-            // tells.
+
             if (isWaiting && response instanceof Response.Granted && request.wasSentOnce()) {
                 onRenewed.accept(
                         call,
                         new Response.Grant(
                                 old.number(), renewed.token(), renewed.deadlineMillis()));
+            } else if (isWaiting) {
+                // After a refusal or a stored response, the hold may have ended.
+                session.poll();
             }
         }
     }
