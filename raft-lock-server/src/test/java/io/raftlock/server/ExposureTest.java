@@ -72,7 +72,10 @@ class ExposureTest {
             })
     void aNodeThatOthersCanReachNeedsTls(String address) throws Exception {
         assertThatThrownBy(() -> Exposure.judge(config(address)))
-                .hasMessageContainingAll("tls: missing", "insecure: true");
+                .hasMessageContainingAll(
+                        "tls: missing",
+                        address.substring(0, address.indexOf(':')),
+                        "insecure: true");
         assertThat(Exposure.judge(config(address + "\n" + TLS)).isClosed()).isTrue();
     }
 

@@ -71,7 +71,7 @@ public final class NodeConfig {
                                     DurationText.format(get(ConfigKeys.MAX_TTL))));
         }
         if (adminSecret().filter(secret -> secret.matches(TRIAL_SECRET)).isPresent()
-                && listensBeyondLoopback()) {
+                && exposedKey().isPresent()) {
             throw new ConfigException(
                     ConfigKeys.ADMIN_SECRET.name(),
                     "found the public secret of the trial cluster on a node that other machines can reach: choose your own, or listen on 127.0.0.1 only");
@@ -236,11 +236,15 @@ public final class NodeConfig {
      * insecure}. Resolves its addresses.
      */
     public boolean needsProtection() {
-        return !get(ConfigKeys.INSECURE) && listensBeyondLoopback();
+        return !get(ConfigKeys.INSECURE) && exposedKey().isPresent();
     }
 
-    private boolean listensBeyondLoopback() {
-        return !listenAddresses().values().stream().allMatch(HostPort::isLoopback);
+    /** Returns the key of the first address that other machines can reach. */
+    public Optional<String> exposedKey() {
+        return listenAddresses().entrySet().stream()
+                .filter(entry -> !entry.getValue().isLoopback())
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /** Returns a line for each setting that is allowed but probably a mistake. */

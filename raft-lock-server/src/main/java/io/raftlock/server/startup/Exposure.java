@@ -36,9 +36,8 @@ public record Exposure(boolean isClosed, boolean allowsPlainText) {
         if (config.tls().isEmpty()) {
             throw new ConfigException(
                     "tls",
-                    "missing on a node that other machines can reach: set up TLS and users"
-                            + " (docs/operate/security.md), or set \"insecure: true\" to serve"
-                            + " anybody in plain text");
+                    "missing on a node whose %s other machines can reach: set up TLS and users (docs/operate/security.md), or set \"insecure: true\" to serve anybody in plain text"
+                            .formatted(config.exposedKey().orElseThrow()));
         }
         if (hasRunOpen(config.dataDir())) {
             throw new ConfigException(
