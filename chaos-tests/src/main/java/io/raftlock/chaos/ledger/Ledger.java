@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
 public final class Ledger {
     private final LedgerProblems problems;
     private final ClockHistory clock;
+    private final NavigableMap<Long, Long> terms;
     private final Map<Long, String> digests;
     private final Map<Long, SessionLife> sessions;
     private final List<String> anomalies;
@@ -68,6 +71,7 @@ public final class Ledger {
         this.problems = problems;
         this.records = records;
         clock = replay.clock();
+        terms = replay.terms();
         cached = replay.cached();
         anonymousSessions = replay.anonymousSessions();
         quotas = replay.quotas();
@@ -219,6 +223,12 @@ public final class Ledger {
      */
     public Optional<String> digestAt(long index) {
         return Optional.ofNullable(digests.get(index));
+    }
+
+    /** Returns the term of the entry at a position. */
+    public long termAt(long position) {
+        return Objects.requireNonNull(terms.floorEntry(new LogPosition(position).index()))
+                .getValue();
     }
 
     /** Returns the cluster clock at a position, in milliseconds. */

@@ -24,7 +24,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Applies the log to a clean state machine, and records the effects of each command. */
 final class Replay {
@@ -53,6 +55,9 @@ final class Replay {
     private final CachedHolds cached = new CachedHolds();
     private final Set<Long> anonymousSessions = new HashSet<>();
     private long lastTerm;
+
+    /** The terms by the index of their first entry. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
 
     private record NumberOf(long session, long number) {}
 
@@ -84,7 +89,10 @@ final class Replay {
         if (recorded.term() < lastTerm) {
             problems.termFell(recorded.index(), lastTerm, recorded.term());
         }
-        lastTerm = Math.max(lastTerm, recorded.term());
+        if (recorded.term() > lastTerm) {
+            lastTerm = recorded.term();
+            terms.put(recorded.index(), lastTerm);
+        }
     }
 
     private void digestIfWanted(long index) {
@@ -398,6 +406,10 @@ final class Replay {
 
     List<NumberedCommand> requests() {
         return List.copyOf(requests.values());
+    }
+
+    NavigableMap<Long, Long> terms() {
+        return terms;
     }
 
     ClockHistory clock() {

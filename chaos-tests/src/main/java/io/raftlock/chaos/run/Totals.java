@@ -2,6 +2,7 @@ package io.raftlock.chaos.run;
 
 import io.raftlock.chaos.checker.Evidence;
 import io.raftlock.chaos.checker.HistoryComparison;
+import io.raftlock.chaos.checker.InheritedGrants;
 import io.raftlock.chaos.checker.KeyContention;
 import io.raftlock.chaos.history.Event.Phase;
 import io.raftlock.chaos.history.FaultInterval;
@@ -56,6 +57,9 @@ public record Totals(
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put("operations", (long) history.operations().size());
         counts.put("log entries", evidence.ledger().entries());
+        counts.put(
+                "grants ahead of the log when their leader failed",
+                InheritedGrants.count(evidence));
         counts.put(
                 "Redis commands",
                 history.operations().stream().filter(Operation::isOfRedis).count());

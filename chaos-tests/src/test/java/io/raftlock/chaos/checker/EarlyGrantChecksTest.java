@@ -87,6 +87,21 @@ class EarlyGrantChecksTest {
     }
 
     @Test
+    void onlyAGrantFromBeforeItsEntrysTermCountsAsInherited() {
+        long first = beginRelease(a, 10);
+        granted(b, 11);
+        run.seen("n2", "FOLLOWER", 1, 0, "", 12);
+        run.log().newTerm();
+        run.seen("n2", "LEADER", 2, 0, "", 15);
+        commitRelease(a, first, 20);
+        long second = beginRelease(b, 21);
+        granted(c, 22);
+        commitRelease(b, second, 23);
+
+        assertThat(InheritedGrants.count(run.evidence())).isEqualTo(1);
+    }
+
+    @Test
     void anEarlyHolderMayLoseItsSessionBeforeTheLogGrantsIt() {
         long first = beginRelease(a, 10);
         granted(b, 11);
