@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}.jar</rocksdb.jar>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <trim.phase>prepare-package</trim.phase>
   </properties>
   <dependencies>

@@ -10,8 +10,12 @@ as_stranger() {
 assert_closed() {
     local host=$1 ca=$2 curl=(curl -sS --max-time 60 --cacert "$2" "${@:3}") command path answer
     for command in 'run orders/1 -- true' locks; do
-        # shellcheck disable=SC2086 # split on purpose
-        answer=$(as_stranger RAFT_LOCK_ENDPOINTS="$host:7401" RAFT_LOCK_CA="$ca" raft-lock $command 2>&1) && return 1
+        # On a busy machine, new nodes may have no leader to refuse the command.
+        for _ in 1 2 3 4; do
+            # shellcheck disable=SC2086 # split on purpose
+            answer=$(as_stranger RAFT_LOCK_ENDPOINTS="$host:7401" RAFT_LOCK_CA="$ca" raft-lock $command 2>&1) && return 1
+            grep -qE 'there is no leader|has not answered' <<<"$answer" || break
+        done
         grep -E 'authentication|users add' <<<"$answer"
     done
     as_stranger "${curl[@]}" -w ' %{http_code}' -H 'Content-Type: application/json' -d '{}' \
