@@ -190,8 +190,11 @@ class EarlyHandOverTest extends SimulatedClient {
         assertThat(waiter).isNotDone();
 
         cluster.responseArrives = (response, push) -> true;
+        cluster.requestWaits = Request.RenewTokens.class::isInstance;
         cluster.cutConnections();
         loop.advance(Duration.ofMillis(200));
+        cluster.letRequestsGo();
+        loop.advance(ROUND_TRIP.multipliedBy(3));
         assertThat(valueOf(waiter).token().value()).isGreaterThan(ticket);
     }
 
