@@ -110,7 +110,7 @@ final class MembersRun {
     /** Closes all clients at once, as each one waits for an answer if no node leads. */
     private void closeClients() throws InterruptedException {
         ExecutorService threads = Executors.newCachedThreadPool();
-        clients.forEach(client -> threads.execute(client::close));
+        clients.forEach(client -> threads.execute(() -> client.close(Duration.ZERO)));
         threads.shutdown();
         boolean _ = threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     }
