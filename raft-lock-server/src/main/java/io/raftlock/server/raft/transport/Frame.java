@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * request.
  *
  * <p>TCP's own checksum has only 16 bits, and errors that it misses would end up in the followers'
- * logs. The engine could add a checksum to each entry, but computes it byte by byte, whereas
- * the CPU computes a CRC32C in hardware.
+ * logs. The engine could add a checksum to each entry, but computes it byte by byte, whereas the
+ * CPU computes a CRC32C in hardware.
  */
 record Frame(long callId, RaftMessage type, Message body) {
     static final int LENGTH_BYTES = 4;
