@@ -99,7 +99,7 @@ class ClusterSearchTest {
         }
         String nobody = TestPorts.unusedAddress();
         assertThat(searchFailure(nobody).exitCode()).isEqualTo(1);
-        assertThat(searchFailure(nobody)).hasMessageEndingWith(nobody + " (Connection refused)");
+        assertThat(searchFailure(nobody)).hasMessageContaining(nobody + " (Connection refused");
     }
 
     private static ScriptedNode nodeWithoutMembers(Response status) {

@@ -109,7 +109,7 @@ class LeaderCallsTest {
             assertThatThrownBy(() -> leader.ask(READ))
                     .hasMessageStartingWith(
                             "the leader at " + unreachable + " is unreachable and no node relays")
-                    .hasMessageContaining(unreachable + " (Connection refused)");
+                    .hasMessageContaining(unreachable + " (Connection refused");
         }
     }
 

@@ -168,7 +168,8 @@ class MembersCommandTest {
                 .containsExactly(
                         new Request.ChangeMembership(SECRET, new MembershipChange.Add(n4)));
         assertThat(program.out()).startsWith("n4 votes; the members are n1, n4");
-        assertThat(program.err().lines())
+        // Debian's JDK adds a detail to the refusal.
+        assertThat(program.err().replace(" (connect failed)", "").lines())
                 .containsExactly(
                         "raft-lock: start n4",
                         "raft-lock: n4 does not answer (Connection refused), so check that it is running");

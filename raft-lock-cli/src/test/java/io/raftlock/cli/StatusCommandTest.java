@@ -177,7 +177,9 @@ class StatusCommandTest {
 
             assertThat(program.run("status", "--endpoints", nobody + "," + former.address()))
                     .isEqualTo(5);
-            assertThat(program.out().lines().skip(1).map(line -> line.replaceAll(" +", " ")))
+            // Debian's JDK adds a detail to the refusal.
+            String out = program.out().replace(" (connect failed)", "");
+            assertThat(out.lines().skip(1).map(line -> line.replaceAll(" +", " ")))
                     .containsExactly(
                             "n1 " + former.address() + " NON-MEMBER 2 n2 9 d1 1 2 3 - -",
                             "n2 " + leader.address() + " LEADER 2 n2 9 d1 1 2 3 - -",
