@@ -270,7 +270,7 @@ check_deleted_log_file() {
 
 # The node has no data, and must wait for some.
 check_no_bootstrap() {
-    await has_logged 'has no data and finds no member' 2
+    await has_logged 'and finds no member of its cluster' 2
     has_health 503
     [[ ! -e $data/membership ]]
 }
