@@ -99,7 +99,8 @@ class ClusterSearchTest {
         }
         String nobody = TestPorts.unusedAddress();
         assertThat(searchFailure(nobody).exitCode()).isEqualTo(1);
-        assertThat(searchFailure(nobody)).hasMessageContaining(nobody + " (Connection refused");
+        assertThat(SocketErrors.normalize(searchFailure(nobody).getMessage()))
+                .endsWith(nobody + " (Connection refused)");
     }
 
     private static ScriptedNode nodeWithoutMembers(Response status) {

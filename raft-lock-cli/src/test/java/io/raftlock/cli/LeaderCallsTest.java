@@ -109,7 +109,9 @@ class LeaderCallsTest {
             assertThatThrownBy(() -> leader.ask(READ))
                     .hasMessageStartingWith(
                             "the leader at " + unreachable + " is unreachable and no node relays")
-                    .hasMessageContaining(unreachable + " (Connection refused");
+                    .extracting(failure -> SocketErrors.normalize(failure.getMessage()))
+                    .asString()
+                    .contains(unreachable + " (Connection refused)");
         }
     }
 

@@ -168,8 +168,7 @@ class MembersCommandTest {
                 .containsExactly(
                         new Request.ChangeMembership(SECRET, new MembershipChange.Add(n4)));
         assertThat(program.out()).startsWith("n4 votes; the members are n1, n4");
-        // Debian's JDK adds a detail to the refusal.
-        assertThat(program.err().replace(" (connect failed)", "").lines())
+        assertThat(SocketErrors.normalize(program.err()).lines())
                 .containsExactly(
                         "raft-lock: start n4",
                         "raft-lock: n4 does not answer (Connection refused), so check that it is running");

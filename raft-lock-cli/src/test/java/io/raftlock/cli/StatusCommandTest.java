@@ -177,8 +177,7 @@ class StatusCommandTest {
 
             assertThat(program.run("status", "--endpoints", nobody + "," + former.address()))
                     .isEqualTo(5);
-            // Debian's JDK adds a detail to the refusal.
-            String out = program.out().replace(" (connect failed)", "");
+            String out = SocketErrors.normalize(program.out());
             assertThat(out.lines().skip(1).map(line -> line.replaceAll(" +", " ")))
                     .containsExactly(
                             "n1 " + former.address() + " NON-MEMBER 2 n2 9 d1 1 2 3 - -",
