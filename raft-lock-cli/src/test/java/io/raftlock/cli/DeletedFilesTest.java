@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +31,12 @@ class DeletedFilesTest {
     @TempDir Path folder;
 
     /** Returns the paths in the node's data directory that match a pattern. */
-    private static List<Path> find(LocalCluster cluster, int node, String pattern) {
+    private static List<Path> find(LocalCluster cluster, int node, String pattern)
+            throws IOException {
         Path data = cluster.config(node).dataDir();
-        try (Stream<Path> paths = Files.walk(data)) {
-            return paths.filter(path -> data.relativize(path).toString().matches(pattern)).toList();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        return Folders.walk(data).stream()
+                .filter(path -> data.relativize(path).toString().matches(pattern))
+                .toList();
     }
 
     private static void delete(LocalCluster cluster, int node, String pattern) throws IOException {
@@ -54,7 +52,7 @@ class DeletedFilesTest {
         try {
             Folders.delete(path);
             return true;
-        } catch (IOException | UncheckedIOException changedMeanwhile) {
+        } catch (IOException changedMeanwhile) {
             return false;
         }
     }

@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * What a node has on its disk.
@@ -46,11 +45,7 @@ record NodeDisk(Path folder) {
     }
 
     private static long bytes(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.mapToLong(NodeDisk::size).sum();
-        } catch (UncheckedIOException goneMeanwhile) {
-            throw goneMeanwhile.getCause();
-        }
+        return Folders.walk(folder).stream().mapToLong(NodeDisk::size).sum();
     }
 
     private static long size(Path file) {

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.server.raft.group.TestGroup;
 import io.raftlock.server.raft.storage.DirectWrites;
 
@@ -10,17 +11,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 class DirectWritesTest {
     @TempDir Path root;
 
     @Test
     void theLogsTablesAreWrittenWithDirectIoWhereSupported() throws Exception {
-        try (TestGroup group = TestGroup.started(root, 1);
-                Stream<Path> files = Files.walk(root)) {
+        try (TestGroup _ = TestGroup.started(root, 1)) {
             Path options =
-                    files.filter(file -> file.getFileName().toString().startsWith("OPTIONS"))
+                    Folders.walk(root).stream()
+                            .filter(file -> file.getFileName().toString().startsWith("OPTIONS"))
                             .findFirst()
                             .orElseThrow();
             assertThat(Files.readString(options))

@@ -3,6 +3,7 @@ package io.raftlock.server.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.raft.NodeStartException;
@@ -135,8 +136,8 @@ class DamagedFilesTest {
         acquireMany(group, session, 2_000);
         String leader = group.leaderId();
         assertThat(group.takeSnapshot(leader)).isTrue();
-        StoredFiles.empty(group.data(down).resolve("log"));
-        StoredFiles.empty(group.data(down).resolve("snapshot"));
+        Folders.empty(group.data(down).resolve("log"));
+        Folders.empty(group.data(down).resolve("snapshot"));
         StoredFiles.copyTree(
                 newestSnapshot(group.data(leader)),
                 group.data(down)
@@ -165,7 +166,7 @@ class DamagedFilesTest {
     void aLogThatStartsAfterTheSnapshotIsReported() throws Exception {
         try (TestGroup group = TestGroup.started(root, 1)) {
             stopWithoutTheBeginningOfItsLog(group);
-            StoredFiles.empty(group.data("n1").resolve("snapshot"));
+            Folders.empty(group.data("n1").resolve("snapshot"));
             assertThatThrownBy(() -> group.start("n1"))
                     .isInstanceOf(NodeStartException.class)
                     .hasMessageContainingAll("snapshot", group.data("n1").toString())

@@ -3,6 +3,7 @@ package io.raftlock.server.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Outcome;
@@ -13,13 +14,9 @@ import io.raftlock.server.raft.membership.GroupSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /** New clusters, and members that return without their data. */
 class LostDiskTest {
@@ -43,16 +40,6 @@ class LostDiskTest {
                                 .map(member -> starting(group, member.id()))
                                 .toArray(CompletableFuture[]::new))
                 .join();
-    }
-
-    private static void wipe(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 
     @Test
@@ -90,7 +77,7 @@ class LostDiskTest {
                             .findFirst()
                             .orElseThrow();
             group.haltAll();
-            wipe(group.data(lost));
+            Folders.delete(group.data(lost));
 
             group.startAsItIs(down, group.node(down, Formats.NEWEST));
             assertThatThrownBy(() -> starting(group, lost).join())
@@ -112,7 +99,7 @@ class LostDiskTest {
             group.halt(lost);
             String down = group.follower();
             group.halt(down);
-            wipe(group.data(lost));
+            Folders.delete(group.data(lost));
 
             // The test makes it a member, with a disk id that no other member knows.
             group.start(lost, group.node(lost, Formats.NEWEST));

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
@@ -30,11 +31,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Members are added, removed and replaced while the cluster works. */
 class MembershipChangeTest {
@@ -106,14 +105,6 @@ class MembershipChangeTest {
         assertThat(group.leader().memberAddresses()).as("voters of the engine").hasSize(ids.length);
     }
 
-    private static void wipe(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
     @Test
     void aNewNodeCatchesUpAndVotes() throws Exception {
         try (TestGroup group = started()) {
@@ -157,7 +148,7 @@ class MembershipChangeTest {
         try (TestGroup group = started()) {
             group.makeLeader("n1");
             group.halt("n3");
-            wipe(group.data("n3"));
+            Folders.delete(group.data("n3"));
             MembershipChange replace = new MembershipChange.Replace("n3", addresses(group, "n3"));
             TestGroup.await(
                     () -> change(group, replace) instanceof Response.ChangeAccepted, "accepted");
@@ -281,7 +272,7 @@ class MembershipChangeTest {
                             Response.Refused.class,
                             refused -> assertThat(refused.message()).contains("is still running"));
             group.halt(lost);
-            wipe(group.data(lost));
+            Folders.delete(group.data(lost));
             while (change(group, replace) instanceof Response.Refused) {
                 Thread.onSpinWait();
             }
@@ -323,7 +314,7 @@ class MembershipChangeTest {
         try (TestGroup group = started()) {
             String lost = group.follower();
             group.halt(lost);
-            wipe(group.data(lost));
+            Folders.delete(group.data(lost));
             MembershipChange replace = new MembershipChange.Replace(lost, addresses(group, lost));
             while (change(group, replace) instanceof Response.Refused) {
                 Thread.onSpinWait();

@@ -2,6 +2,7 @@ package io.raftlock.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
@@ -97,7 +98,7 @@ class RefoundedClusterTest {
     }
 
     private static void startEmpty(TestGroup group, String id) throws IOException {
-        StoredFiles.empty(group.data(id));
+        Folders.empty(group.data(id));
         new Thread(
                         () -> {
                             try {

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 
+import io.raftlock.harness.host.Folders;
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.storage.CheckedLog;
@@ -20,12 +21,9 @@ import io.raftlock.server.raft.storage.DataDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +41,11 @@ public final class StoredFiles {
 
     /** Returns the newest file with that suffix. */
     public static Path find(Path directory, String ending) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> file.toString().endsWith(ending))
-                    .max(Comparator.comparing(Path::toString))
-                    .orElseThrow();
-        }
+        return Folders.walk(directory).stream()
+                .filter(Files::isRegularFile)
+                .filter(file -> file.toString().endsWith(ending))
+                .max(Comparator.comparing(Path::toString))
+                .orElseThrow();
     }
 
     /** WAL files are preallocated, so they can end with zeros. */
@@ -107,29 +104,6 @@ public final class StoredFiles {
                 Files.copy(file, to.resolve(from.relativize(file)));
             }
         }
-    }
-
-    /** Deletes the content of the directory, but not the directory. */
-    static void empty(Path directory) throws IOException {
-        Files.walkFileTree(
-                directory,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.delete(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(Path visited, IOException failure)
-                            throws IOException {
-                        if (!visited.equals(directory)) {
-                            Files.delete(visited);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
     }
 
     /** Durably creates the files that a log needs around it, with a new disk id. */

@@ -1,9 +1,13 @@
 package io.raftlock.harness.host;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,15 +32,40 @@ public final class Folders {
      * @throws IOException if something of it cannot be deleted
      */
     public static void delete(Path top) throws IOException {
-        if (!Files.exists(top)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walked = Files.walk(top)) {
-            all = walked.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path each : all) {
+        for (Path each : walk(top).reversed()) {
             Files.deleteIfExists(each);
         }
+    }
+
+    /**
+     * Returns a path and all that is below it, each folder before its content. Unlike {@link
+     * Files#walk}, this suits a running node: it leaves out what is renamed or deleted meanwhile.
+     */
+    public static List<Path> walk(Path top) throws IOException {
+        List<Path> all = new ArrayList<>();
+        Files.walkFileTree(
+                top,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes found) {
+                        return visitFile(path, found);
+                    }
+
+                    @Override
+                    public FileVisitResult visitFile(Path path, BasicFileAttributes found) {
+                        all.add(path);
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path path, IOException failure)
+                            throws IOException {
+                        if (failure instanceof NoSuchFileException) {
+                            return FileVisitResult.CONTINUE;
+                        }
+                        throw failure;
+                    }
+                });
+        return all;
     }
 }
