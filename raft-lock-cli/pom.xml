@@ -12,6 +12,8 @@
   <properties>
     <class-data.skip>${skipTests}</class-data.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Starts with TwoClustersTest, which mostly waits and would keep most modules waiting too. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <test.forks>4</test.forks>
   </properties>
   <dependencies>

@@ -2,6 +2,8 @@ package io.raftlock.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.server.Effort;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -13,11 +15,15 @@ import java.util.List;
  * connection leads to a node that reaches the leader or its successor. A round trip that jumps to 3
  * s, with no other fault, costs none either.
  *
- * <p>Takes the properties of {@link SimulationTest}, and runs a tenth as many seeds.
+ * <p>Takes the properties of {@link SimulationTest}, and runs a tenth as many seeds, except under
+ * heavy load.
  */
 class LiveClientTest {
     private static final int SCHEDULES_PER_SEED = 10;
     private static final int MAX_FAILURES = 20;
+
+    /** One of these takes as long as fifty seeds of another scenario. */
+    private static final int HEAVY_SEEDS = 50;
 
     @Test
     void oneFaultPerTtlCostsNoLock() {
@@ -46,7 +52,7 @@ class LiveClientTest {
 
     @Test
     void aKeepAliveDoesNotWaitBehindItsOwnClientsBatch() {
-        runSeedsOf(ReachScenario.HEAVY_LOAD);
+        runSeedsOf(ReachScenario.HEAVY_LOAD, Effort.scale(HEAVY_SEEDS));
     }
 
     @Test
@@ -70,13 +76,17 @@ class LiveClientTest {
     }
 
     private static void runSeedsOf(ReachScenario scenario) {
+        long schedules = Long.getLong("simulation.schedules", 500);
+        runSeedsOf(scenario, Math.max(1, schedules / SCHEDULES_PER_SEED));
+    }
+
+    private static void runSeedsOf(ReachScenario scenario, long seeds) {
         Long only = Long.getLong("simulation.seed");
         if (only != null) {
             scenario.run(only);
             return;
         }
         long first = Long.getLong("simulation.first", 1);
-        long seeds = Math.max(1, Long.getLong("simulation.schedules", 500) / SCHEDULES_PER_SEED);
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < first + seeds && failures.size() < MAX_FAILURES; seed++) {
             try {
