@@ -122,7 +122,8 @@ class ConsoleIT {
         open(cluster.leader());
         browser.await(".tiles", "Locks held1Oldest: ", " sWaiters1Oldest: ", " sGrants");
 
-        browser.click(".tiles a");
+        // Until the leader's next scan, the oldest hold is that of an earlier test.
+        browser.click(".tiles a[href$=nightly]");
         browser.await("h1", "nightly");
         browser.await("[data-label=Metadata]", "thread " + Thread.currentThread().getName());
     }
