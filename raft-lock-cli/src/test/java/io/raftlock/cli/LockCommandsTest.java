@@ -351,8 +351,12 @@ class LockCommandsTest {
     void aBackupIsRestoredAndRecoveredWithNothingButJsonOnTheOutput(@TempDir Path folder)
             throws IOException {
         Path file = folder.resolve("backup");
-        assertThat(run(0, "backup --json " + file).json().get("bytes").asLong())
-                .isEqualTo(Files.size(file));
+        // The shared cluster may have granted leases that outlast the default grace period.
+        try (LocalCluster fresh = LocalCluster.in(folder).start()) {
+            CapturedProgram backup = CapturedProgram.operating(fresh);
+            assertThat(backup.run("backup", "--json", file.toString())).as(backup::err).isZero();
+            assertThat(backup.json().get("bytes").asLong()).isEqualTo(Files.size(file));
+        }
         Path config =
                 Files.writeString(
                         folder.resolve("node.yaml"),
