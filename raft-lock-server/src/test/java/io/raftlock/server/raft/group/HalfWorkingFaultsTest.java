@@ -41,7 +41,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /** Nodes that run and answer heartbeats, but do not do their work. */
 class HalfWorkingFaultsTest {
@@ -374,11 +373,7 @@ class HalfWorkingFaultsTest {
         String id = group.follower();
         group.halt(id);
         Path copy = root.resolve("copy");
-        try (Stream<Path> files = Files.walk(group.data(id))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(group.data(id).relativize(file)));
-            }
-        }
+        StoredFiles.copyTree(group.data(id), copy);
         group.start(id);
         group.openSession();
         group.awaitEqualStates();

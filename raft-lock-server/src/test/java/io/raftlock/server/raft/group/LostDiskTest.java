@@ -3,7 +3,6 @@ package io.raftlock.server.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Outcome;
@@ -77,7 +76,7 @@ class LostDiskTest {
                             .findFirst()
                             .orElseThrow();
             group.haltAll();
-            Folders.delete(group.data(lost));
+            group.wipe(lost);
 
             group.startAsItIs(down, group.node(down, Formats.NEWEST));
             assertThatThrownBy(() -> starting(group, lost).join())
@@ -99,7 +98,7 @@ class LostDiskTest {
             group.halt(lost);
             String down = group.follower();
             group.halt(down);
-            Folders.delete(group.data(lost));
+            group.wipe(lost);
 
             // The test makes it a member, with a disk id that no other member knows.
             group.start(lost, group.node(lost, Formats.NEWEST));

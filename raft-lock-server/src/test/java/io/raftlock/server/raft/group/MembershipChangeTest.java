@@ -2,7 +2,6 @@ package io.raftlock.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.MemberAddresses;
 import io.raftlock.protocol.MembershipChange;
 import io.raftlock.protocol.Response;
@@ -148,7 +147,7 @@ class MembershipChangeTest {
         try (TestGroup group = started()) {
             group.makeLeader("n1");
             group.halt("n3");
-            Folders.delete(group.data("n3"));
+            group.wipe("n3");
             MembershipChange replace = new MembershipChange.Replace("n3", addresses(group, "n3"));
             TestGroup.await(
                     () -> change(group, replace) instanceof Response.ChangeAccepted, "accepted");
@@ -272,7 +271,7 @@ class MembershipChangeTest {
                             Response.Refused.class,
                             refused -> assertThat(refused.message()).contains("is still running"));
             group.halt(lost);
-            Folders.delete(group.data(lost));
+            group.wipe(lost);
             while (change(group, replace) instanceof Response.Refused) {
                 Thread.onSpinWait();
             }
@@ -314,7 +313,7 @@ class MembershipChangeTest {
         try (TestGroup group = started()) {
             String lost = group.follower();
             group.halt(lost);
-            Folders.delete(group.data(lost));
+            group.wipe(lost);
             MembershipChange replace = new MembershipChange.Replace(lost, addresses(group, lost));
             while (change(group, replace) instanceof Response.Refused) {
                 Thread.onSpinWait();

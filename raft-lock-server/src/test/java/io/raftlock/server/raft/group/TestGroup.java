@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.Folders;
 import io.raftlock.harness.host.LoopbackPorts;
 import io.raftlock.protocol.ClientMetadata;
 import io.raftlock.protocol.LockName;
@@ -176,6 +177,12 @@ public final class TestGroup implements AutoCloseable {
 
     Path data(String id) {
         return root.resolve(id);
+    }
+
+    /** Deletes the data directory of a stopped node. */
+    void wipe(String id) throws IOException {
+        assertThat(data(id)).isNotEmptyDirectory();
+        Folders.delete(data(id));
     }
 
     /** Gives a node other addresses in all configurations that are used from now on. */

@@ -3,6 +3,7 @@ package io.raftlock.harness.host;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -32,6 +33,9 @@ public final class Folders {
      * @throws IOException if something of it cannot be deleted
      */
     public static void delete(Path top) throws IOException {
+        if (Files.notExists(top, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
         for (Path each : walk(top).reversed()) {
             Files.deleteIfExists(each);
         }
@@ -40,6 +44,8 @@ public final class Folders {
     /**
      * Returns a path and all that is below it, each folder before its content. Unlike {@link
      * Files#walk}, this suits a running node: it leaves out what is renamed or deleted meanwhile.
+     *
+     * @throws NoSuchFileException if the path itself does not exist
      */
     public static List<Path> walk(Path top) throws IOException {
         List<Path> all = new ArrayList<>();
@@ -60,7 +66,7 @@ public final class Folders {
                     @Override
                     public FileVisitResult visitFileFailed(Path path, IOException failure)
                             throws IOException {
-                        if (failure instanceof NoSuchFileException) {
+                        if (failure instanceof NoSuchFileException && !path.equals(top)) {
                             return FileVisitResult.CONTINUE;
                         }
                         throw failure;

@@ -1,12 +1,14 @@
 package io.raftlock.harness.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 
@@ -31,6 +33,12 @@ class FoldersTest {
             assertThat(Folders.walk(folder)).containsSubsequence(folder, kept.getParent(), kept);
         } while (!renames.isDone());
         assertThat(renames.get()).exists();
+    }
+
+    @Test
+    void aWalkOfAMissingFolderFails() {
+        assertThatThrownBy(() -> Folders.walk(folder.resolve("missing")))
+                .isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
