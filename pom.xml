@@ -136,12 +136,16 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- Ends tests that hang, on slow machines too. -->
     <test.limit>20 m</test.limit>
+    <!-- The phase in which tests are repeated with older versions of frameworks. -->
+    <test.older-versions>none</test.older-versions>
     <!-- The JVM option for huge pages, which the scripts set if the kernel offers them. -->
     <test.pages/>
     <!-- Tests block in CompletableFuture's default pool, which has a single thread on two cores. -->
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.pool>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
+    <!-- Verifying what javac wrote takes a fifth of a short JVM's time. The tests of the published jars do verify. -->
+    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -586,12 +590,13 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
-          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool} -Xmx1g -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool} ${test.verifier} -Xmx1g -XX:+UseSerialGC</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>${test.limit}</junit.jupiter.execution.timeout.default>
             <simulation.schedules>${simulation.schedules}</simulation.schedules>
+            <test.class-data>${test.class-data}</test.class-data>
             <test.checkout>${maven.multiModuleProjectDirectory}</test.checkout>
             <test.effort>${test.effort}</test.effort>
             <jqwik.database>${project.build.directory}/jqwik-${surefire.forkNumber}</jqwik.database>
@@ -603,7 +608,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool}</argLine>
+          <argLine>@{argLine} ${test.jit} ${test.pages} ${test.pool} ${test.verifier}</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
@@ -828,7 +833,9 @@
       <id>every-test</id>
       <properties>
         <test.effort>100</test.effort>
+        <test.older-versions>test</test.older-versions>
         <test.tags>any() | none()</test.tags>
+        <test.verifier/>
       </properties>
     </profile>
     <profile>

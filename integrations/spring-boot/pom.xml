@@ -261,7 +261,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- Tests with older versions of Spring Boot, except in the quick tier and when -Dtest selects tests. -->
+      <!-- Tests with older versions of Spring Boot, unless -Dtest selects tests. -->
       <id>older-spring-boot</id>
       <activation>
         <property>
@@ -279,6 +279,7 @@
                 <goals>
                   <goal>test</goal>
                 </goals>
+                <phase>${test.older-versions}</phase>
                 <configuration>
                   <reportsDirectory>${project.build.directory}/spring-boot-3.2-reports</reportsDirectory>
                   <reportNameSuffix>spring-boot-3.2</reportNameSuffix>
@@ -340,6 +341,7 @@
                 <goals>
                   <goal>test</goal>
                 </goals>
+                <phase>${test.older-versions}</phase>
                 <configuration>
                   <reportsDirectory>${project.build.directory}/spring-boot-3.1-reports</reportsDirectory>
                   <reportNameSuffix>spring-boot-3.1</reportNameSuffix>
@@ -376,6 +378,7 @@
                 <goals>
                   <goal>test</goal>
                 </goals>
+                <phase>${test.older-versions}</phase>
                 <configuration>
                   <reportsDirectory>${project.build.directory}/spring-boot-2.6-reports</reportsDirectory>
                   <reportNameSuffix>spring-boot-2.6</reportNameSuffix>
@@ -405,30 +408,6 @@
                     </additionalClasspathDependency>
                   </additionalClasspathDependencies>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>fast</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>spring-boot-3.2</id>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>spring-boot-3.1</id>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>spring-boot-2.6</id>
-                <phase>none</phase>
               </execution>
             </executions>
           </plugin>

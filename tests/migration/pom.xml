@@ -14,9 +14,9 @@
     <lock4j.version>2.2.7</lock4j.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <middle-redisson.version>3.34.1</middle-redisson.version>
+    <newest-redisson.phase>test</newest-redisson.phase>
     <newest-redisson.version>4.9.0</newest-redisson.version>
     <oldest-wrapped.version>3.17.7</oldest-wrapped.version>
-    <other-redisson.phase>test</other-redisson.phase>
     <other-redisson.version>3.15.6</other-redisson.version>
   </properties>
   <dependencies>
@@ -206,7 +206,7 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>${other-redisson.phase}</phase>
+            <phase>${test.older-versions}</phase>
             <configuration>
               <groups>every-redisson &amp; !fenced</groups>
               <reportNameSuffix>${other-redisson.version}</reportNameSuffix>
@@ -231,7 +231,7 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>${other-redisson.phase}</phase>
+            <phase>${test.older-versions}</phase>
             <configuration>
               <groups>every-redisson | wrapper</groups>
               <reportNameSuffix>${middle-redisson.version}</reportNameSuffix>
@@ -256,7 +256,7 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>${other-redisson.phase}</phase>
+            <phase>${test.older-versions}</phase>
             <configuration>
               <groups>wrapper</groups>
               <reportNameSuffix>${oldest-wrapped.version}</reportNameSuffix>
@@ -281,7 +281,7 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>${other-redisson.phase}</phase>
+            <phase>${newest-redisson.phase}</phase>
             <configuration>
               <groups>wrapper</groups>
               <reportNameSuffix>${newest-redisson.version}</reportNameSuffix>
@@ -310,7 +310,7 @@
     <profile>
       <id>fast</id>
       <properties>
-        <other-redisson.phase>none</other-redisson.phase>
+        <newest-redisson.phase>none</newest-redisson.phase>
       </properties>
     </profile>
   </profiles>

@@ -14,6 +14,8 @@
     <!-- It compiles the starter's tests. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- These are slow, and run on Spring Boot 3 in the starter's module. -->
+    <surefire.excludes>**/*MatrixTest.java,**/LeastRightsTest.java,**/SecuredClusterTest.java</surefire.excludes>
     <test.forks>2</test.forks>
   </properties>
   <dependencyManagement>
@@ -217,6 +219,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>every-test</id>
+      <properties>
+        <surefire.excludes/>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -26,8 +26,8 @@ import java.util.List;
  */
 @Tag("alone")
 class ChaosSmokeIT {
-    /** What CI runs: faults of the leader and its network, and of names and files. */
-    static final List<String> SAMPLE = List.of("smoke-a", "names-and-files");
+    /** What CI runs: faults of the leader and its network. */
+    static final List<String> SAMPLE = List.of("smoke-a");
 
     static final List<String> OTHERS =
             Smoke.PASSING.stream().filter(name -> !SAMPLE.contains(name)).toList();

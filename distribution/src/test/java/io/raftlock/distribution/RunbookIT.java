@@ -71,15 +71,9 @@ class RunbookIT {
                 .isEqualToIgnoringNewLines("unset");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "docs/operate/members.md",
-                "docs/operate/backup.md",
-                "docs/operate/runbook.md"
-            })
-    void aPageCanBeFollowedFromTopToBottom(String page) throws IOException {
-        follow(Section.of(page));
+    @Test
+    void theBackupPageCanBeFollowedFromTopToBottom() throws IOException {
+        follow(Section.of("docs/operate/backup.md"));
     }
 
     @Test

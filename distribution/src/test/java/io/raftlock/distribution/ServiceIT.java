@@ -40,7 +40,7 @@ class ServiceIT {
                         INSTALL
                                 + """
                 connect_stranger
-                echo "JAVA_HOME=$JAVA_HOME" >>/etc/default/raft-lock
+                printf '%s\\n' "JAVA_HOME=$JAVA_HOME" RAFT_LOCK_JAVA_OPTS=-XX:TieredStopAtLevel=1 >>/etc/default/raft-lock
                 printf '%s\\n' 'node-id: n1' 'admin-secret: only-for-this-test' \
                     'members: [{id: n1, raft: "10.0.0.1:7101", client: "10.0.0.1:7401"}]' >>/etc/raft-lock/node.yaml
                 assert_needs_tls run_unit

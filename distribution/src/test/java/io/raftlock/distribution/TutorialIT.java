@@ -25,7 +25,7 @@ class TutorialIT {
         String steps = page.substring(page.indexOf("\n## Start a cluster"));
         String script = String.join("", firstGroups("(?s)```sh\n(.*?)```", steps));
         String host = Unpacked.ownNetwork() + 1;
-        Unpacked archive = Unpacked.in(directory);
+        Unpacked archive = Unpacked.withLinkedJars(directory);
         archive.run("sed -i s/127.0.0.1/%s/ config/*.yaml".formatted(host));
 
         try {

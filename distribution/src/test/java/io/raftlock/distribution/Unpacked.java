@@ -57,6 +57,7 @@ record Unpacked(Path folder) {
         List<String> options =
                 new ArrayList<>(
                         List.of("-XX:TieredStopAtLevel=1", "-XX:Tier3InvocationThreshold=200"));
+        options.addAll(Programs.verifierFlags());
         if (Files.isSymbolicLink(folder.resolve(Distribution.find().jar().getFileName()))) {
             ClassData.flags().stream().filter(flag -> !flag.contains(" ")).forEach(options::add);
         }

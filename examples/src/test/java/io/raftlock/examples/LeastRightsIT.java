@@ -2,12 +2,14 @@ package io.raftlock.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.LeastRightsCluster;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +52,7 @@ class LeastRightsIT {
     }
 
     @Test
+    @Tag("long")
     void theFailoverIsDeniedNothing() throws IOException {
         Path script = Files.writeString(folder.resolve("cluster"), SCRIPT);
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -83,7 +86,7 @@ class LeastRightsIT {
         ServerProcess demo =
                 new ServerProcess(
                         main.getSimpleName(),
-                        Programs.java(flags, main.getName(), arguments),
+                        ClassData.java(flags, main.getName(), arguments),
                         folder.resolve("demo.log"));
         demo.environment().putAll(cluster.environment());
         demo.start();

@@ -2,6 +2,7 @@ package io.raftlock.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Programs;
 
@@ -32,7 +33,7 @@ class PausedHolderIT {
             Programs.Result result =
                     Programs.run(
                             BOUND,
-                            Programs.java(
+                            ClassData.java(
                                     Programs.SMALL_JVM,
                                     PausedHolderDemo.class.getName(),
                                     arguments),

@@ -114,6 +114,8 @@ record Installation(Path root, String endpoints) {
                 System.getProperty("java.home"),
                 "RAFT_LOCK_ENDPOINTS",
                 endpoints,
+                "RAFT_LOCK_JAVA_OPTS",
+                String.join(" ", Programs.verifierFlags()),
                 "RAFT_LOCK_CACHE_DIR",
                 "none");
     }

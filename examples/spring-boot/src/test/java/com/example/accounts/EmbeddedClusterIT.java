@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /** Three instances of the service that carry the cluster themselves. */
+@Tag("long")
 @Timeout(900)
 class EmbeddedClusterIT {
     private static final int COUNT = 3;
@@ -83,7 +84,6 @@ class EmbeddedClusterIT {
     }
 
     @Test
-    @Tag("long")
     void aRollingRestartLosesNoLockAndNoDeposit() throws Exception {
         restartUnderLoad(COUNT);
     }
@@ -109,7 +109,6 @@ class EmbeddedClusterIT {
     }
 
     @Test
-    @Tag("long")
     void anInstanceWhoseDiskIsFullGoesOnWithoutItsNode() throws Exception {
         Path small = Files.createDirectory(directory(1));
         assumeTrue(

@@ -84,6 +84,7 @@ public final class ClassData {
         Path partial = work.resolve("partial.jsa");
         runJava(
                 "-Xshare:dump",
+                "-XX:+AOTClassLinking",
                 "-XX:SharedClassListFile=" + merged,
                 "-XX:SharedArchiveFile=" + partial);
         Files.deleteIfExists(archive);

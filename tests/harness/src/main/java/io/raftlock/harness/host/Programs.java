@@ -2,6 +2,7 @@ package io.raftlock.harness.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,10 +120,19 @@ public final class Programs {
     public static List<String> java(
             List<String> jvmFlags, String mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(ofJdk("java")));
+        command.addAll(verifierFlags());
         command.addAll(jvmFlags);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(arguments);
         return command;
+    }
+
+    /** Returns the flags that turn bytecode verification off, if this JVM runs without it. */
+    public static List<String> verifierFlags() {
+        String off = "-XX:-BytecodeVerificationRemote";
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().contains(off)
+                ? List.of("-XX:+UnlockDiagnosticVMOptions", off)
+                : List.of();
     }
 
     /** Returns the path of a program of the JDK that runs this one, such as java. */
