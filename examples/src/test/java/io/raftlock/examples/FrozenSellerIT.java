@@ -3,7 +3,6 @@ package io.raftlock.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlock.examples.Seller.Answer;
-import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.LineProcess;
 import io.raftlock.harness.host.Programs;
@@ -63,7 +62,7 @@ class FrozenSellerIT {
     private void sell(Database database, int stride, Duration maxDelay) throws Exception {
         String endpoint = cluster.endpoints()[0];
         List<String> command =
-                ClassData.java(
+                Programs.java(
                         Programs.SMALL_JVM,
                         Seller.class.getName(),
                         List.of(database.name(), endpoint));

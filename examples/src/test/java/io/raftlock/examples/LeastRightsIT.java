@@ -2,7 +2,6 @@ package io.raftlock.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.LeastRightsCluster;
 import io.raftlock.harness.cluster.NodeProcess;
 import io.raftlock.harness.host.Await;
@@ -86,7 +85,7 @@ class LeastRightsIT {
         ServerProcess demo =
                 new ServerProcess(
                         main.getSimpleName(),
-                        ClassData.java(flags, main.getName(), arguments),
+                        Programs.java(flags, main.getName(), arguments),
                         folder.resolve("demo.log"));
         demo.environment().putAll(cluster.environment());
         demo.start();

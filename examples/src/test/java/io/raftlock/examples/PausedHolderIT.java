@@ -2,7 +2,6 @@ package io.raftlock.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlock.harness.cluster.ClassData;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Programs;
 
@@ -33,7 +32,7 @@ class PausedHolderIT {
             Programs.Result result =
                     Programs.run(
                             BOUND,
-                            ClassData.java(
+                            Programs.java(
                                     Programs.SMALL_JVM,
                                     PausedHolderDemo.class.getName(),
                                     arguments),
