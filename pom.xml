@@ -144,7 +144,7 @@
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.pool>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
-    <!-- Verifying what javac wrote takes a fifth of a short JVM's time. The tests of the published jars do verify. -->
+    <!-- Verifying what javac wrote takes a fifth of a short JVM's time. The programs of ConsumersIT do verify. -->
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
   </properties>
   <dependencyManagement>

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The class-data archive that speeds up the start of nodes, commands and clients in integration
- * tests and chaos runs. A system property names it. A JVM ignores it if a jar has changed, or if
- * the class path does not begin with the node's jar, so it cannot hide a change or a planted bug.
+ * The class-data archive that speeds up the start of nodes, commands and clients in tests and chaos
+ * runs. A system property names it. A JVM ignores it if a jar has changed, or if the class path
+ * does not begin with the node's jar, so it cannot hide a change or a planted bug.
  */
 public final class ClassData {
     private static final String PROPERTY = "test.class-data";
