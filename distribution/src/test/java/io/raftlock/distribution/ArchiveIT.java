@@ -55,6 +55,15 @@ class ArchiveIT {
                                         .isEqualTo(-1));
     }
 
+    /** A JVM would ignore an archive that does not fit, and the tests would only get slower. */
+    @Test
+    void theLauncherAcceptsTheClassDataOfTheTests(@TempDir Path folder) throws IOException {
+        assertThat(
+                        Unpacked.withLinkedJars(folder)
+                                .run("RAFT_LOCK_JAVA_OPTS+=' -Xshare:on' bin/raft-lock --version"))
+                .contains(System.getProperty("raftlock.version"));
+    }
+
     @Test
     void linksAndReferencesResolveWithoutTheCheckout() throws IOException {
         Links links = Links.in(archive.folder());

@@ -29,10 +29,17 @@ public final class ClassData {
     /** Returns the JVM flags that use the archive, or none if there is no archive. */
     public static List<String> flags() {
         Path archive = Path.of(System.getProperty(PROPERTY, ""));
-        // Newer JVMs report an archive that does not fit on the standard output, which tests parse.
-        return Files.isRegularFile(archive)
-                ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable")
-                : List.of();
+        if (!Files.isRegularFile(archive)) {
+            return List.of();
+        }
+        return List.of(
+                "-XX:SharedArchiveFile=" + archive,
+                // Mapped at its preferred address, the archive is shared instead of copied.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:ArchiveRelocationMode=0",
+                // A JVM reports an archive that does not fit on the standard output, which tests
+                // parse.
+                "-Xlog:disable");
     }
 
     /** As {@link Programs#java}, for a program that uses the client or the node's classes. */
@@ -82,9 +89,10 @@ public final class ClassData {
         }
         Path merged = Files.write(work.resolve("merged.txt"), classes);
         Path partial = work.resolve("partial.jsa");
+        // Without AOTClassLinking, which loads every class at each start, and makes a JVM with the
+        // launcher's options reject the archive.
         runJava(
                 "-Xshare:dump",
-                "-XX:+AOTClassLinking",
                 "-XX:SharedClassListFile=" + merged,
                 "-XX:SharedArchiveFile=" + partial);
         Files.deleteIfExists(archive);

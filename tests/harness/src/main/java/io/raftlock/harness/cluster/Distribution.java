@@ -66,12 +66,19 @@ public record Distribution(Path jar) {
         return Path.of(System.getProperty(FOLDER_PROPERTY, byDefault)).toAbsolutePath().normalize();
     }
 
+    /** Returns the command that runs {@code raft-lock}, to which arguments can be added. */
+    public List<String> program(List<String> jvmFlags) {
+        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
+        command.addAll(ClassData.flags());
+        command.addAll(Programs.verifierFlags());
+        command.addAll(jvmFlags);
+        command.addAll(List.of("-jar", jar.toString()));
+        return command;
+    }
+
     /** Returns a command of {@code raft-lock} for that cluster, to which options can be added. */
     public List<String> command(List<String> endpoints, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
-        command.addAll(Programs.SMALL_JVM);
-        command.addAll(ClassData.flags());
-        command.addAll(List.of("-jar", jar.toString()));
+        List<String> command = program(Programs.SMALL_JVM);
         command.addAll(List.of(arguments));
         command.addAll(List.of("--endpoints", String.join(",", endpoints)));
         return command;
@@ -79,11 +86,8 @@ public record Distribution(Path jar) {
 
     /** Returns the command that runs a node with this configuration. */
     public List<String> server(List<String> jvmFlags, Path configFile) {
-        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
-        command.addAll(ClassData.flags());
-        command.addAll(jvmFlags);
-        command.addAll(
-                List.of("-jar", jar.toString(), "server", "--config", configFile.toString()));
+        List<String> command = program(jvmFlags);
+        command.addAll(List.of("server", "--config", configFile.toString()));
         return command;
     }
 }

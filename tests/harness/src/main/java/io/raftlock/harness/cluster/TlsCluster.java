@@ -9,7 +9,6 @@ import io.raftlock.tls.TlsClient;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -79,10 +78,7 @@ public final class TlsCluster implements AutoCloseable {
     }
 
     private static String run(Stream<String> words) {
-        List<String> command = new ArrayList<>(List.of(Programs.ofJdk("java")));
-        command.addAll(NodeProcess.JVM_FLAGS);
-        command.addAll(ClassData.flags());
-        command.addAll(List.of("-jar", Distribution.find().jar().toString()));
+        List<String> command = Distribution.find().program(NodeProcess.JVM_FLAGS);
         words.forEach(command::add);
         return Programs.check(BOUND, command, "");
     }
