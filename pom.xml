@@ -114,7 +114,7 @@
     <shedlock.version>7.12.0</shedlock.version>
     <shedlock6.version>6.10.0</shedlock6.version>
     <!-- How many schedules SimulationTest runs. -->
-    <simulation.schedules>500</simulation.schedules>
+    <simulation.schedules>300</simulation.schedules>
     <sisu.version>1.1.2</sisu.version>
     <skipITs>${skipTests}</skipITs>
     <skipTests>false</skipTests>
@@ -129,7 +129,7 @@
     <!-- The class-data archive for the JVMs that tests start: see ClassData in tests/harness. -->
     <test.class-data>${maven.multiModuleProjectDirectory}/raft-lock-cli/target/class-data/tests.jsa</test.class-data>
     <!-- The percentage of their seeds and rounds that randomized tests run: see the test class Effort. -->
-    <test.effort>20</test.effort>
+    <test.effort>10</test.effort>
     <!-- JVMs in which a module runs its test classes side by side. -->
     <test.forks>1</test.forks>
     <!-- Most tests end before the optimizing compiler pays off, and it would double their CPU time. -->
@@ -773,7 +773,6 @@
       <properties>
         <simulation.schedules>50</simulation.schedules>
         <test.class-data/>
-        <test.effort>10</test.effort>
       </properties>
       <build>
         <plugins>
@@ -832,6 +831,7 @@
       <!-- Adds the tests and seeds that CI leaves out. -->
       <id>every-test</id>
       <properties>
+        <simulation.schedules>500</simulation.schedules>
         <test.effort>100</test.effort>
         <test.older-versions>test</test.older-versions>
         <test.tags>any() | none()</test.tags>

@@ -22,6 +22,7 @@ import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The story of a lost lock survives restarts, and is told by a leader that did not see it. */
+@Tag("long")
 class LockHistoryIT {
     private static final String NAME = "nightly";
     private static final Duration BOUND = Patience.LONG;

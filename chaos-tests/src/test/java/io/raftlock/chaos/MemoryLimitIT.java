@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
  * only if all nodes start them at the same moment. On a busy machine each attempt is very slow.
  */
 @Tag("alone")
+@Tag("long")
 class MemoryLimitIT {
     /** The margin keeps the entries that are written while a follower installs a snapshot. */
     private static final List<String> SNAPSHOTS_OFTEN =
@@ -53,7 +54,6 @@ class MemoryLimitIT {
     }
 
     @Test
-    @Tag("long")
     void soDoesAClusterThatIsFullOfSmallLocks() throws Exception {
         fillAndRestart(0, 0);
     }

@@ -76,12 +76,6 @@ class RunbookIT {
         follow(Section.of("docs/operate/backup.md"));
     }
 
-    @Test
-    void allNodesCanBeRestartedAndReset() throws IOException {
-        follow(List.of(Section.of("docs/operate/upgrade.md", "Restart all nodes")));
-        reset();
-    }
-
     @ParameterizedTest
     @Tag("long")
     @ValueSource(

@@ -3,6 +3,7 @@ package io.raftlock.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,15 +33,23 @@ class ServiceIT {
         return Machine.run(archive, "umask 027\n" + script);
     }
 
-    @Test
-    void theDebianPackageRunsANodeAndKeepsItsDataThroughUpgradeAndPurge() throws IOException {
-        Unpacked.assumeInstalled("dpkg", "curl");
-        String output =
-                onMachine(
-                        INSTALL
-                                + """
+    private static String withPackage(String script) {
+        Unpacked.assumeInstalled("dpkg");
+        return onMachine(
+                INSTALL
+                        + """
                 connect_stranger
-                printf '%s\\n' "JAVA_HOME=$JAVA_HOME" RAFT_LOCK_JAVA_OPTS=-XX:TieredStopAtLevel=1 >>/etc/default/raft-lock
+                echo "JAVA_HOME=$JAVA_HOME" >>/etc/default/raft-lock
+                """
+                        + script);
+    }
+
+    @Test
+    void theDebianPackageRunsANodeAndKeepsItsDataThroughUpgradeAndPurge() {
+        String output =
+                withPackage(
+                        """
+                echo RAFT_LOCK_JAVA_OPTS=-XX:TieredStopAtLevel=1 >>/etc/default/raft-lock
                 printf '%s\\n' 'node-id: n1' 'admin-secret: only-for-this-test' \
                     'members: [{id: n1, raft: "10.0.0.1:7101", client: "10.0.0.1:7401"}]' >>/etc/raft-lock/node.yaml
                 assert_needs_tls run_unit
@@ -49,8 +58,38 @@ class ServiceIT {
                 [[ $advice == *insecure*'DO NOT RESTART'* ]]
                 echo 'RAFT_LOCK_INSECURE="true"' >>/etc/default/raft-lock
                 upgrade | grep 'Restart one node at a time'
-                sed -i /INSECURE/d /etc/default/raft-lock
 
+                node=n1 run_unit RAFT_LOCK_INSECURE=true RAFT_LOCK_BOOTSTRAP=true &
+                raft-lock status --endpoints 10.0.0.1:7401 --wait 2m
+                """
+                                + INSTALL
+                                + """
+                stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml /var/lib/raft-lock
+                find /usr/share/raft-lock ! -user root -o -perm /022 -o ! -perm -004 | diff /dev/null -
+                crash $(cat /run/n1.pid)
+
+                bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
+                perl -e 'do "/etc/needrestart/conf.d/raft-lock.conf"; ($unit, $restarts) = %{$nrconf{override_rc}};
+                    exit !($unit && "raft-lock.service" =~ $unit && !$restarts)'
+                dpkg --no-triggers --purge raft-lock
+                find /etc /run /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -
+                test -f /var/lib/raft-lock/data/identity
+                """);
+
+        assertThat(output)
+                .contains(
+                        "/etc/raft-lock/node.yaml root:raft-lock 640",
+                        "/var/lib/raft-lock raft-lock:raft-lock 700",
+                        "the configuration of node n1 is valid");
+    }
+
+    @Test
+    @Tag("long")
+    void threeServicesFormAClosedClusterAndNoNewOneAfterLosingTheirData() throws IOException {
+        Unpacked.assumeInstalled("curl");
+        String output =
+                withPackage(
+                        """
                 raft-lock init prod lock{1,2,3}.example.org
                 cp -r prod/nodes/lock1.example.org node
                 """
@@ -60,8 +99,7 @@ class ServiceIT {
                 """
                                 + INSTALL
                                 + """
-                stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml /var/lib/raft-lock
-                find /usr/share/raft-lock ! -user root -o -perm /022 -o ! -perm -004 | diff /dev/null -
+                stat -c '%n %U:%G %a' /etc/raft-lock/node.yaml
                 test ! -e node/data -a ! -e /var/lib/raft-lock/data/may-bootstrap
                 assert_closed lock1.example.org prod/client/ca.pem
                 raft-lock users add ops --admin >ops.secret
@@ -77,26 +115,14 @@ class ServiceIT {
                 done
 
                 crash $(cat /run/n?.pid)
-                mkdir lost
-                mv /var/lib/raft-lock/{data,n2,n3} lost
+                rm -r /var/lib/raft-lock/{data,n2,n3}
                 start_units
                 assert_waiting lock1.example.org prod/client/ca.pem /run/n{1,2,3}.log
-                crash $(cat /run/n?.pid)
-                cp -a lost/data /var/lib/raft-lock
-
-                rm -r /etc/raft-lock/{new,tls}
-                bash -c '. /usr/share/bash-completion/completions/raft-lock; complete -p raft-lock'
-                perl -e 'do "/etc/needrestart/conf.d/raft-lock.conf"; ($unit, $restarts) = %{$nrconf{override_rc}};
-                    exit !($unit && "raft-lock.service" =~ $unit && !$restarts)'
-                dpkg --no-triggers --purge raft-lock
-                find /etc /run /usr/bin /usr/share -maxdepth 4 -name 'raft-lock*' | diff /dev/null -
-                test -f /var/lib/raft-lock/data/identity
                 """);
 
         assertThat(output)
                 .contains(
                         "/etc/raft-lock/node.yaml root:raft-lock 640",
-                        "/var/lib/raft-lock raft-lock:raft-lock 700",
                         "the configuration of node n1 is valid");
     }
 

@@ -22,6 +22,7 @@ import io.raftlock.server.format.EntryCodec;
 import io.raftlock.server.format.Formats;
 import io.raftlock.server.lock.Command;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.BufferedReader;
@@ -45,6 +46,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Real nodes and a real client on hosts that are loopback addresses. */
+@Tag("long")
 class LoopbackClusterIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final Duration BOUND = Patience.LONG;

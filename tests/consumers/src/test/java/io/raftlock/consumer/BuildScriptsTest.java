@@ -121,6 +121,7 @@ class BuildScriptsTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void aJarThatIsBuiltAgainStillBundlesTheEngine() {
         String script =
                 """

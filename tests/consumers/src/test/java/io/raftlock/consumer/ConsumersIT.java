@@ -16,6 +16,7 @@ import io.raftlock.harness.host.SourceTree;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -295,10 +296,18 @@ class ConsumersIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"embedded", "embedded-spring-boot"})
-    void embeddedNodesFormAClusterAndOneThatLostItsDataIsReplaced(String project)
-            throws IOException {
+    @Test
+    void embeddedNodesFormAClusterAndOneThatLostItsDataIsReplaced() throws IOException {
+        formAClusterAndReplaceANode("embedded");
+    }
+
+    @Test
+    @Tag("long")
+    void soDoTheNodesOfASpringApplication() throws IOException {
+        formAClusterAndReplaceANode("embedded-spring-boot");
+    }
+
+    private void formAClusterAndReplaceANode(String project) throws IOException {
         projects.compile(project);
         runInShell(projects.fillIn("{{docs/develop/embedded.md#Create the certificates sh}}"));
         for (String id : List.of("n1", "n2", "n3")) {
@@ -397,9 +406,7 @@ class ConsumersIT {
     /** Runs commands in a shell in which {@code raft-lock} is the built program. */
     private static void runInShell(String commands) {
         String java =
-                projects
-                        .java("server", List.of(Distribution.find().jar()), "io.raftlock.cli.Main")
-                        .stream()
+                Distribution.find().program(Programs.SMALL_JVM).stream()
                         .map(word -> "'" + word.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining(" "));
         String script = "raft-lock() { %s \"$@\"; }\n%s".formatted(java, commands);

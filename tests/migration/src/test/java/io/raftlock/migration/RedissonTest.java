@@ -293,6 +293,7 @@ class RedissonTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandLocksAndAWaiterOutliveThreeLeaders() throws Exception {
         RedissonClient redisson = connect(sentinels());
         List<RLock> locks =

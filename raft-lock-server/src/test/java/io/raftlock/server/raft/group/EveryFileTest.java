@@ -38,7 +38,7 @@ class EveryFileTest {
     private static final int BLOCK = 32 * 1024;
     private static final int HEADER = 7;
 
-    /** Runs every fifth case at an effort of 20%. */
+    /** Runs every tenth case at an effort of 10%. */
     private static final int STRIDE = Math.max(1, 100 / Effort.scale(100));
 
     @TempDir Path root;
