@@ -859,9 +859,10 @@
       <modules>
         <module>tests/client</module>
         <module>chaos-tests</module>
+        <!-- Early, because the slow tests/consumers waits for it. -->
+        <module>examples/spring-boot</module>
         <module>tests/spring-boot-4</module>
         <module>tests/migration</module>
-        <module>examples/spring-boot</module>
         <module>tests/consumers</module>
       </modules>
     </profile>

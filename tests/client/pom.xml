@@ -12,7 +12,6 @@
   <description>Scenarios of the client against the server's front end and state machine.</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.forks>2</test.forks>
   </properties>
   <dependencies>
     <dependency>

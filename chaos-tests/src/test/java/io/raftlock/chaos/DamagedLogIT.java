@@ -9,6 +9,7 @@ import io.raftlock.harness.host.Await;
 import io.raftlock.harness.host.Folders;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A bit of a node's log is flipped while the node is down. */
+@Tag("long")
 class DamagedLogIT {
     private static final int CANNOT_START = 2;
     private static final int HOLDS = 100;

@@ -15,6 +15,7 @@ import io.raftlock.harness.host.ProgramFailedException;
 import io.raftlock.harness.host.Programs;
 import io.raftlock.protocol.Response.NodeStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The leader's disk takes nothing more. */
+@Tag("long")
 class FullDiskIT {
     private static final int FATAL = 70;
     private static final int CLIENTS = 8;

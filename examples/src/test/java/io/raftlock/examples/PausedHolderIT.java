@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.Programs;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,9 +20,19 @@ import java.util.Map;
 class PausedHolderIT {
     private static final Duration BOUND = Duration.ofMinutes(5);
 
+    @Test
+    void aPausedHolderDamagesTheDataUnlessItIsGuarded() {
+        demonstrate(Database.H2);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"H2", "POSTGRESQL", "MARIADB"})
-    void aPausedHolderDamagesTheDataUnlessItIsGuarded(Database database) {
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    @Tag("long")
+    void soItDoesOnADatabaseServer(Database database) {
+        demonstrate(database);
+    }
+
+    private static void demonstrate(Database database) {
         List<String> arguments = new ArrayList<>();
         if (database != Database.H2) {
             arguments.add(database.url());

@@ -41,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Clients that are processes of their own, on a cluster without faults. */
+@Tag("long")
 class ClientProcessIT {
     private static final long TTL_MILLIS = 1_000;
     private static final Duration BOUND = Patience.LONG;
@@ -86,7 +87,6 @@ class ClientProcessIT {
     }
 
     @Test
-    @Tag("long")
     void eachWorkloadDoesAllThatItIsFor() {
         List<WorkloadKind> left = new ArrayList<>(List.of(WorkloadKind.values()));
         left.remove(WorkloadKind.SWEEP);

@@ -3,6 +3,7 @@ package io.raftlock.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class SabotageTest {
     }
 
     @Test
+    @Tag("long")
     void theBugsOfAllControlsAreThereAndTheirSchedulesCanBeRead() throws IOException {
         for (Controls.Control control : Controls.ALL) {
             assertThat(NamedSchedules.find(control.schedule()).steps()).isNotEmpty();

@@ -133,6 +133,7 @@ class ConsumersIT {
     }
 
     @Test
+    @Tag("long")
     void aQuarkusApplicationRunsAGuardedTransactionAndWaitsForItsHolders() {
         Path folder = projects.folder("quarkus");
         release.build(folder, "package", "quarkus:build");
