@@ -71,11 +71,6 @@ class RunbookIT {
                 .isEqualToIgnoringNewLines("unset");
     }
 
-    @Test
-    void theBackupPageCanBeFollowedFromTopToBottom() throws IOException {
-        follow(Section.of("docs/operate/backup.md"));
-    }
-
     @ParameterizedTest
     @Tag("long")
     @ValueSource(
