@@ -14,7 +14,7 @@
     <public.api>io/raftlock/server/RaftLockServer.java, io/raftlock/server/config/ConfigException.java, io/raftlock/server/config/ConfigLoader.java, io/raftlock/server/config/NodeConfig.java, io/raftlock/server/raft/FatalHandler.java, io/raftlock/server/raft/NodeStartException.java</public.api>
     <!-- Every tier checks this module's minimum coverage. -->
     <jacoco.skip>false</jacoco.skip>
-    <test.forks>5</test.forks>
+    <test.forks>4</test.forks>
   </properties>
   <dependencies>
     <dependency>
