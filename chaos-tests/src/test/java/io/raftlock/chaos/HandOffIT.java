@@ -121,6 +121,8 @@ class HandOffIT {
             for (int c = 0; c < CLIENTS; c++) {
                 RaftLockClient client = client(cluster);
                 clients.add(client);
+                // Connecting can take longer than the timed waits, which would then throw.
+                client.lock("before").run(() -> {});
                 for (int i = 0; i < MANY / CLIENTS / 2; i++) {
                     timed.add(client.lock("wanted").tryAcquireAsync(PATIENCE));
                     cancelled.add(client.lock("wanted").acquireAsync());
