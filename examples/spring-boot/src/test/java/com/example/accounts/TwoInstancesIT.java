@@ -76,9 +76,10 @@ class TwoInstancesIT {
         // Due every two seconds, on both instances.
         assertThat(
                         database.query(
-                                "SELECT COUNT(*) FROM interest_run a JOIN interest_run b"
-                                        + " ON a.started_at < b.started_at AND"
-                                        + " b.started_at < a.started_at + INTERVAL '1' SECOND"))
-                .isZero();
+                                "SELECT MIN(DATEDIFF(MICROSECOND, a.started_at, b.started_at))"
+                                        + " FROM interest_run a JOIN interest_run b"
+                                        + " ON a.started_at < b.started_at"))
+                .as("microseconds between the two closest runs")
+                .isGreaterThanOrEqualTo(1_000_000);
     }
 }
