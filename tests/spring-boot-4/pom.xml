@@ -15,7 +15,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These are slow, and run on Spring Boot 3 in the starter's module. -->
-    <surefire.excludes>**/*MatrixTest.java,**/AfterCommitPoolTest.java,**/BareCallsTest.java,**/LeastRightsTest.java,**/SecuredClusterTest.java</surefire.excludes>
+    <surefire.excludes>**/*MatrixTest.java,**/AfterCommitPoolTest.java,**/BareCallsTest.java,**/ClientPropertiesTest.java,**/LeastRightsTest.java,**/SecuredClusterTest.java,**/Shutdown*Test.java,**/TransactionRecipesTest.java</surefire.excludes>
     <test.forks>2</test.forks>
   </properties>
   <dependencyManagement>

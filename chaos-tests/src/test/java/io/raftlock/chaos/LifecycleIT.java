@@ -14,6 +14,7 @@ import io.raftlock.harness.cluster.NodeYaml;
 import io.raftlock.harness.cluster.ProcessCluster;
 import io.raftlock.harness.host.LoopbackPorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("long")
     void aNodeStopsAndComesBackWithoutAnyoneLosingAnything() throws Exception {
         ClusterRun.onThreeNodes(
                 "lifecycle",

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sessions whose clients live go on, whatever befalls the leader. */
+@Tag("long")
 class LiveSessionsIT {
     /**
      * Must outlast a keep-alive period plus the start of three JVMs beside a thousand clients that
@@ -26,7 +27,6 @@ class LiveSessionsIT {
     }
 
     @Test
-    @Tag("long")
     @Tag("alone") // Nodes must restart before the clients' leases run out.
     void noneOfAThousandLiveSessionsEnds() throws Exception {
         ClusterRun.onThreeNodes("many-live-sessions", List.of(), cluster -> run(cluster, 1_000));

@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
  * Kills nodes or cuts their power at random moments under load, also while they start. No node may
  * refuse its disk afterwards, and no token may go back.
  */
+@Tag("long")
 class PowerFailuresIT {
     private static final long DISK_BYTES = 768L << 20;
     private static final int CALLERS = 8;
@@ -62,7 +63,6 @@ class PowerFailuresIT {
     }
 
     @Test
-    @Tag("long")
     @Timeout(value = 4, unit = TimeUnit.HOURS)
     void noNodeRefusesItsDiskAfterHundredsOfFailures() throws Exception {
         run(Effort.scale(200));

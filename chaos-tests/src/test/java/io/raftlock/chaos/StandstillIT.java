@@ -16,6 +16,7 @@ import java.util.List;
  * A leader stands still for three times as long as sessions live, and then goes on as if nothing
  * had been.
  */
+@Tag("long")
 class StandstillIT {
     @Test
     void aLeaderThatWakesUpEndsNoSessionThatOthersKeptAlive() throws Exception {
@@ -24,7 +25,6 @@ class StandstillIT {
     }
 
     @Test
-    @Tag("long")
     @Tag("alone") // A thousand clients in one JVM must reconnect before their leases run out.
     void aLeaderThatWakesUpEndsNoneOfAThousandSessions() throws Exception {
         ClusterRun.onThreeNodes(

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Installs clusters from the chart and the plain manifest. */
+@Tag("long")
 class KubernetesIT extends OnKubernetes {
     @Test
-    @Tag("long")
     void thePlainManifestFormsAClusterOnlyOnceAndItsPodsStopInOrder() throws IOException {
         kubelet.start();
         shell.run(procedure("Create the certificates") + procedure("Without Helm"));
@@ -67,7 +67,6 @@ class KubernetesIT extends OnKubernetes {
     }
 
     @Test
-    @Tag("long")
     void scalingDownWithoutHooksLeavesNoDeadVoters() {
         kubelet.start();
         shell.run(INSTALL + "--set bootstrap=true,replicas=5 --wait");

@@ -16,6 +16,7 @@ import java.time.Duration;
 
 /** Heap, threads, descriptors and log volume stay level in the states that can last. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "processes are measured through /proc")
+@Tag("long")
 class PhasesIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -25,7 +26,6 @@ class PhasesIT {
         assertLevel(new PhaseRun(Phase.BOOTSTRAP, Duration.ofSeconds(10), Duration.ofSeconds(24)));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void nodesStayLevelInEachLastingState(Phase phase) throws Exception {

@@ -10,6 +10,7 @@ import io.raftlock.harness.host.Programs;
 import io.raftlock.harness.host.ServerProcess;
 import io.raftlock.harness.host.SourceTree;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.util.List;
  * The Spring Boot example, as a user who may only acquire one prefix. The test is not in the
  * example, because that depends only on published artifacts.
  */
+@Tag("long")
 class SpringExampleIT {
     private static final Duration BOUND = Duration.ofMinutes(3);
 

@@ -12,6 +12,7 @@ import io.raftlock.harness.host.ServerProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,7 @@ class MavenBuildsIT {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(strings = {"maven-3", "maven-4"})
     void aBuildWaitsForWhoeverWritesTheSameArtifact(String maven) throws IOException {
         String lock = "maven/artifact:demo:shared:" + maven;
