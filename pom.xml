@@ -107,7 +107,7 @@
     <redisson.version>3.52.0</redisson.version>
     <repository.url/>
     <!-- The version of raft-lock. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0</revision>
     <!-- 0.5.0 cannot read the table files of RocksDB 11, so a cluster could not roll back. -->
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.55.0</selenium.version>

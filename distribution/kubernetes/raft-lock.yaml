@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -22,7 +22,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
 data:
   # Running nodes follow log-level. The members are here so that scaling restarts no pod.
   node.yaml: |
@@ -41,7 +41,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
 data:
   RAFT_LOCK_BOOTSTRAP: "false"
 ---
@@ -52,7 +52,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -73,7 +73,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/component: api
 spec:
   selector:
@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raft-lock
     app.kubernetes.io/instance: raft-lock
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
   annotations:
     checksum/pod: "00779b6ed66f8656e42541765225ad3ace87c50397d96fe8049cd133f3f3afda"
 spec:

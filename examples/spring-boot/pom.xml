@@ -15,7 +15,7 @@
     <!-- The tests end before the optimizing compiler pays off. -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <java.version>25</java.version>
-    <raft-lock.version>0.6.0</raft-lock.version>
+    <raft-lock.version>0.7.0</raft-lock.version>
     <!-- A JUnit tag expression that selects the tests to run. -->
     <test.tags>!long</test.tags>
     <groups>${test.tags}</groups>
