@@ -9,6 +9,7 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.SessionState;
+import io.raftlock.protocol.OneLine;
 
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -46,7 +47,8 @@ import java.util.function.Supplier;
  * <p>A lock stays held until it is unlocked or its {@code lockAtMostFor} has elapsed, and at least
  * for its {@code lockAtLeastFor}, as measured by the cluster's clock. This is true even if the
  * application exits or is cut off from the cluster: a lock does not end with the client's session.
- * If a lock is lost earlier, as by a forced release, its unlock throws {@link LockException}.
+ * If a lock is lost before its job has ended, because {@code lockAtMostFor} has elapsed or by a
+ * forced release, its unlock throws {@link LockException}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLockProvider.class);
@@ -194,8 +196,8 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
         }
 
         /**
-         * Fails only if the lock was lost early. ShedLock unlocks in a {@code finally} block, where
-         * an exception replaces the outcome of the job.
+         * Fails only if the lock was lost. ShedLock unlocks in a {@code finally} block, where an
+         * exception replaces the outcome of the job.
          */
         @Override
         protected void doUnlock() {
@@ -203,43 +205,45 @@ public final class RaftLockProvider implements ExtensibleLockProvider, AutoClose
             if (isUnlocked.getAndSet(true)) {
                 return;
             }
-            Duration left = lockConfiguration.getLockAtLeastFor().minus(age());
+            Duration age = Duration.ofNanos(System.nanoTime() - sinceNanos);
+            Duration left = lockConfiguration.getLockAtLeastFor().minus(age);
             boolean isFree = left.isNegative() || left.isZero();
             try {
                 client.takeUp(hold, isFree ? NEW_TIMES : keptFor(left))
-                        .ifPresentOrElse(LockGrant::close, this::reportEnd);
+                        .orElseThrow(() -> lost(age))
+                        .close();
             } catch (ClusterUnavailableException
                     | OutcomeUnknownException
                     | LockLostException unconfirmed) {
+                if (hasOutlastedLimit(age)) {
+                    throw lost(age);
+                }
                 // A grant that is lost here was taken up after the job had ended under its lock.
                 LOG.warn(
                         "the lock \"{}\" may stay reserved until its lockAtMostFor has elapsed: {}",
-                        lockConfiguration.getName(),
-                        unconfirmed.getMessage());
+                        OneLine.of(lockConfiguration.getName()),
+                        OneLine.of(String.valueOf(unconfirmed.getMessage())));
             } finally {
                 token.end();
                 ended.complete(null);
             }
         }
 
-        private Duration age() {
-            return Duration.ofNanos(System.nanoTime() - sinceNanos);
-        }
-
-        private void reportEnd() {
+        private boolean hasOutlastedLimit(Duration age) {
             Duration limit = lockConfiguration.getLockAtMostFor();
             // The cluster's clock may run 1 % faster than this one.
-            if (age().compareTo(limit.minus(limit.dividedBy(100))) < 0) {
-                throw new LockException(
-                        "the lock \"%s\" was lost before its job ended, so the job may have run elsewhere at the same time: \"raft-lock history\" shows why"
-                                .formatted(lockConfiguration.getName()));
-            }
-            LOG.warn(
-                    "the lock \"{}\" expired before it was unlocked, so its task may have run"
-                            + " elsewhere at the same time: set a longer lockAtMostFor than {}, or"
-                            + " extend the lock",
-                    lockConfiguration.getName(),
-                    lockConfiguration.getLockAtMostFor());
+            return age.compareTo(limit.minus(limit.dividedBy(100))) >= 0;
+        }
+
+        private LockException lost(Duration age) {
+            return new LockException(
+                    "the lock \"%s\" was lost before its job ended, so the job may have run elsewhere at the same time: %s"
+                            .formatted(
+                                    lockConfiguration.getName(),
+                                    hasOutlastedLimit(age)
+                                            ? "set a longer lockAtMostFor than %s, or extend the lock"
+                                                    .formatted(lockConfiguration.getLockAtMostFor())
+                                            : "\"raft-lock history\" shows why"));
         }
 
         @Override

@@ -130,7 +130,7 @@ class FencedRecipeTest {
             next.get();
 
             assertThatThrownBy(fees::chargeFee).isInstanceOf(StaleTokenException.class);
-            late.unlock();
+            assertThatThrownBy(late::unlock).hasMessageContaining("was lost before its job ended");
             assertThatIllegalStateException().isThrownBy(fees::chargeFee);
             assertThat(accounts.balance()).isEqualTo(-5);
         }

@@ -16,6 +16,7 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,10 +92,12 @@ class RaftLockProviderTest {
     }
 
     @Test
-    void aLockEndsAfterLockAtMostForAndItsLateUnlockHarmsNobody() {
+    void aLockEndsAfterLockAtMostForAndItsLateUnlockFailsAndHarmsNobody() {
         SimpleLock late = provider.lock(atMost(SHORT)).orElseThrow();
         SimpleLock next = awaitLock(elsewhere);
-        late.unlock();
+        assertThatThrownBy(late::unlock)
+                .isInstanceOf(LockException.class)
+                .hasMessageContaining("set a longer lockAtMostFor than PT1S");
         assertThat(provider.lock(atMost(LONG))).isEmpty();
         next.unlock();
     }
