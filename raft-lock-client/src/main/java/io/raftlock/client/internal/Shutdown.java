@@ -11,7 +11,6 @@ import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.WatchedHolds;
 import io.raftlock.client.internal.locks.Elections;
 import io.raftlock.client.internal.locks.JvmExit;
-import io.raftlock.protocol.OneLine;
 
 import java.time.Duration;
 import java.util.List;
@@ -224,10 +223,10 @@ public final class Shutdown {
                     "the client was closed while these locks were in use: {}{}. Their holders have lost them, and others get them when the session expires; release locks sooner, or give close() more time",
                     inUse.stream()
                             .limit(MAX_NAMES)
-                            .map(hold -> '"' + OneLine.of(hold.label()) + '"')
+                            .map(hold -> '"' + hold.label() + '"')
                             .collect(Collectors.joining(", ")),
                     inUse.size() > MAX_NAMES
-                            ? " and %d more".formatted(inUse.size() - MAX_NAMES)
+                            ? " and %s more".formatted(inUse.size() - MAX_NAMES)
                             : "");
         }
         // Only now, so that the warning is queued before the log is flushed.

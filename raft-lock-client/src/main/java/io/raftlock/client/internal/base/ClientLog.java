@@ -1,12 +1,18 @@
 package io.raftlock.client.internal.base;
 
 import io.raftlock.io.LogQueue;
+import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A logger whose appenders cannot block the client's threads. For use by any thread. */
+import java.util.Arrays;
+
+/**
+ * A logger whose appenders cannot block the client's threads. It escapes its arguments, which may
+ * contain anybody's names. For use by any thread.
+ */
 public final class ClientLog {
     private static final LogQueue LOG_QUEUE =
             new LogQueue(
@@ -26,16 +32,27 @@ public final class ClientLog {
 
     public void debug(String format, @Nullable Object... arguments) {
         if (logger.isDebugEnabled()) {
-            write(() -> logger.debug(format, arguments));
+            write(() -> logger.debug(format, escape(arguments)));
         }
     }
 
     public void info(String format, @Nullable Object... arguments) {
-        write(() -> logger.info(format, arguments));
+        write(() -> logger.info(format, escape(arguments)));
     }
 
     public void warn(String format, @Nullable Object... arguments) {
-        write(() -> logger.warn(format, arguments));
+        write(() -> logger.warn(format, escape(arguments)));
+    }
+
+    /** Leaves a last exception as it is, for its stack trace. */
+    private static @Nullable Object[] escape(@Nullable Object[] arguments) {
+        @Nullable Object[] escaped = Arrays.copyOf(arguments, arguments.length, Object[].class);
+        for (int i = 0; i < escaped.length; i++) {
+            if (i < escaped.length - 1 || !(escaped[i] instanceof Throwable)) {
+                escaped[i] = OneLine.of(String.valueOf(escaped[i]));
+            }
+        }
+        return escaped;
     }
 
     private static void write(Runnable logCall) {

@@ -9,7 +9,6 @@ import io.raftlock.client.internal.base.SupervisedLoop;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.OneLine;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -167,9 +166,7 @@ public final class AsyncReleases {
         try {
             Hold _ = call.promise().get();
         } catch (RuntimeException failure) {
-            LOG.warn(
-                    "a release that was not awaited failed: {}",
-                    OneLine.of(String.valueOf(failure.getMessage())));
+            LOG.warn("a release that was not awaited failed: {}", failure.getMessage());
             if (failure instanceof LockLostException lost) {
                 LossReason reason = lost.reason();
                 call.hold().reportLoss(reason, callbacks);

@@ -9,7 +9,6 @@ import io.raftlock.client.internal.base.Loop;
 import io.raftlock.client.internal.request.AcquireCall;
 import io.raftlock.client.internal.request.DescribeCalls;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.OneLine;
 import io.raftlock.protocol.SessionId;
 
 import java.time.Duration;
@@ -101,9 +100,9 @@ final class LongWaits {
                 long waitedNanos = loop.nanoTime() - call.queuedNanos();
                 LOG.warn(
                         "still waiting for the lock \"{}\" after {} s{}",
-                        OneLine.of(call.name().toString()),
+                        call.name(),
                         TimeUnit.NANOSECONDS.toSeconds(waitedNanos),
-                        OneLine.of(suffix));
+                        suffix);
             }
         }
 
@@ -123,7 +122,7 @@ final class LongWaits {
                                             .equals(Optional.of(session)))
                     .skip(localCallsAhead)
                     .mapToObj(
-                            index -> ", at place %d of %d".formatted(index + 1, lock.waiterCount()))
+                            index -> ", at place %s of %s".formatted(index + 1, lock.waiterCount()))
                     .findFirst()
                     .orElse(", as one of " + lock.waiterCount());
         }
@@ -135,12 +134,12 @@ final class LongWaits {
             LockUser first = lock.holders().get(0);
             String time =
                     first.heldFor()
-                            .map(duration -> " for %d s".formatted(duration.toSeconds()))
+                            .map(duration -> " for %s s".formatted(duration.toSeconds()))
                             .orElse("");
             String others =
                     lock.holderCount() == 1
                             ? ""
-                            : ", and by %d more".formatted(lock.holderCount() - 1);
+                            : ", and by %s more".formatted(lock.holderCount() - 1);
             return "held" + time + " by " + describeClient(first) + others;
         }
 
@@ -148,7 +147,7 @@ final class LongWaits {
             if (user.session().isEmpty()) {
                 return "nobody: its minHold is not over, or it was detached";
             }
-            return "%s on %s, pid %d%s"
+            return "%s on %s, pid %s%s"
                     .formatted(
                             user.clientName().isEmpty()
                                     ? "a client"
