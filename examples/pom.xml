@@ -10,6 +10,7 @@
   <name>raft-lock-examples</name>
   <description>Programs that use the client, and the demonstration that scripts/quickstart runs.</description>
   <properties>
+    <lint.locale>OFF</lint.locale>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
@@ -35,6 +36,16 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-core</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
       <scope>runtime</scope>
     </dependency>
     <!-- Binds keys and reports column types differently from MariaDB's driver. -->

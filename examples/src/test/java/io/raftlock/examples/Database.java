@@ -28,8 +28,6 @@ enum Database {
             "RAFT_LOCK_MARIADB",
             "&sessionVariables=innodb_snapshot_isolation=1");
 
-    private static final int RECORD_HAS_CHANGED = 1020;
-
     private final Driver driver;
     private final String variable;
     private final String option;
@@ -83,6 +81,24 @@ enum Database {
         }
     }
 
+    /** As {@link #number}, for a condition that cannot throw. */
+    static long count(Connection connection, String query) {
+        try {
+            return number(connection, query);
+        } catch (SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    /** Opens a connection to PostgreSQL 17 or later, and skips the test if there is none. */
+    static Connection connectToNewPostgreSql() throws SQLException {
+        String url = System.getenv("RAFT_LOCK_NEW_POSTGRESQL");
+        assumeTrue(
+                url != null,
+                "RAFT_LOCK_NEW_POSTGRESQL is not set to the URL of PostgreSQL 17 or later");
+        return POSTGRESQL.driver.connect(url, new Properties());
+    }
+
     /** Opens a connection that is not in auto-commit mode. */
     Connection connect(int isolation) throws SQLException {
         Connection connection = connect();
@@ -96,7 +112,6 @@ enum Database {
      * repeated.
      */
     boolean isSerializationFailure(SQLException e) {
-        return "40001".equals(e.getSQLState())
-                || this == MARIADB_SNAPSHOT_ISOLATION && e.getErrorCode() == RECORD_HAS_CHANGED;
+        return "40001".equals(e.getSQLState());
     }
 }

@@ -10,6 +10,7 @@ import io.raftlock.harness.host.Programs;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -49,25 +50,37 @@ class FrozenSellerIT {
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB"})
     void theSaleGoesOnWithoutAFrozenInstance(Database database) throws Exception {
-        sell(database, 4, BOUND);
+        sell(database, /* hasTimeLimit= */ true, 4, BOUND);
+    }
+
+    @Test
+    void inPostgreSqlThatNeedsNoTimeLimit() throws Exception {
+        sell(Database.POSTGRESQL, /* hasTimeLimit= */ false, 4, BOUND);
+    }
+
+    @Tag("long")
+    @Test
+    void withoutATimeLimitAFreezeAtAnyStepCostsTheTtl() throws Exception {
+        sell(Database.POSTGRESQL, /* hasTimeLimit= */ false, 1, Seller.SHORT_TTL.plusSeconds(3));
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB"})
     void aFreezeAtAnyStepCostsTheTimeLimit(Database database) throws Exception {
-        sell(database, 1, Seller.LIMIT.plusMillis(750));
+        sell(database, /* hasTimeLimit= */ true, 1, Seller.LIMIT.plusMillis(750));
     }
 
-    private void sell(Database database, int stride, Duration maxDelay) throws Exception {
+    private void sell(Database database, boolean hasTimeLimit, int stride, Duration maxDelay)
+            throws Exception {
         String endpoint = cluster.endpoints()[0];
         List<String> command =
                 Programs.java(
                         Programs.SMALL_JVM,
                         Seller.class.getName(),
-                        List.of(database.name(), endpoint));
+                        List.of(database.name(), endpoint, String.valueOf(hasTimeLimit)));
         try (Connection connection = database.connect();
-                Seller here = new Seller(database, endpoint);
+                Seller here = new Seller(database, endpoint, hasTimeLimit);
                 LineProcess there = new LineProcess(command)) {
             healthy = here;
             other = there;

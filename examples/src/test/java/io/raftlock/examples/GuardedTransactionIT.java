@@ -406,9 +406,9 @@ class GuardedTransactionIT {
     @OnEachDatabase
     void theHoldAndTheFenceAreCheckedBeforeTheCommit(Database database) throws Exception {
         open(database);
-        assertThat(failureOf(used -> loseLock())).isInstanceOf(LockLostException.class);
         assertThat(failureOf(used -> Database.execute(used, "DELETE FROM purse_tokens")))
                 .hasMessageContaining("has not kept the token");
+        assertThat(failureOf(used -> loseLock())).isInstanceOf(LockLostException.class);
     }
 
     @OnEachDatabase
@@ -608,7 +608,8 @@ class GuardedTransactionIT {
                 };
         assertThatThrownBy(
                         () -> guard.run(Tap.NONE.poolOf(pooled), lock, Duration.ofSeconds(2), work))
-                .isInstanceOf(ArithmeticException.class);
+                .isInstanceOf(LockLostException.class)
+                .hasStackTraceContaining("the next holder has passed");
     }
 
     @OnEachDatabase

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
+import javax.sql.DataSource;
+
 /** One instance of a shop, which sells with a read and a write that only the guard protects. */
 final class Seller implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(1);
@@ -21,6 +23,9 @@ final class Seller implements AutoCloseable {
 
     /** Far longer than any wait in the test, so that only the time limit can free the lock. */
     private static final Duration SESSION_TTL = Duration.ofMinutes(2);
+
+    /** For calls without a time limit. */
+    static final Duration SHORT_TTL = Duration.ofSeconds(3);
 
     private static final Pattern STEP =
             Pattern.compile("getConnection|setAutoCommit|execute|commit|return");
@@ -36,13 +41,19 @@ final class Seller implements AutoCloseable {
     }
 
     private final Database database;
+    private final boolean hasTimeLimit;
     private final RaftLockClient client;
     private Connection connection;
 
-    Seller(Database database, String endpoint) throws SQLException {
+    Seller(Database database, String endpoint, boolean hasTimeLimit) throws SQLException {
+        this.hasTimeLimit = hasTimeLimit;
         this.database = database;
         this.connection = database.connect();
-        this.client = RaftLockClient.builder().endpoints(endpoint).sessionTtl(SESSION_TTL).build();
+        this.client =
+                RaftLockClient.builder()
+                        .endpoints(endpoint)
+                        .sessionTtl(hasTimeLimit ? SESSION_TTL : SHORT_TTL)
+                        .build();
     }
 
     /**
@@ -50,7 +61,11 @@ final class Seller implements AutoCloseable {
      * answers. Step 0 follows the grant, and a negative step is none.
      */
     public static void main(String[] arguments) throws Exception {
-        try (Seller seller = new Seller(Database.valueOf(arguments[0]), arguments[1])) {
+        try (Seller seller =
+                new Seller(
+                        Database.valueOf(arguments[0]),
+                        arguments[1],
+                        Boolean.parseBoolean(arguments[2]))) {
             for (String line = INPUT.readLine(); line != null; line = INPUT.readLine()) {
                 String[] words = line.split(" ", 2);
                 Tap tap = freezingAfter(Integer.parseInt(words[1]));
@@ -88,8 +103,10 @@ final class Seller implements AutoCloseable {
             connection = database.connect();
         }
         try {
-            return GUARD.call(
-                    tap.poolOf(connection), client.lock("sale"), LIMIT, used -> book(used, order));
+            DataSource pool = tap.poolOf(connection);
+            return hasTimeLimit
+                    ? GUARD.call(pool, client.lock("sale"), LIMIT, used -> book(used, order))
+                    : GUARD.call(pool, client.lock("sale"), used -> book(used, order));
         } catch (OutcomeUnknownException unknown) {
             return Answer.UNKNOWN;
         } catch (Exception failure) {

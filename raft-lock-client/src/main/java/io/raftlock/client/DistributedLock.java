@@ -189,14 +189,19 @@ public interface DistributedLock extends Lock {
      * <p>An exception from the task is rethrown unchanged. If the unlock fails too, its exception
      * is added as a suppressed exception.
      *
+     * <p>If an operator takes the lock, the task is interrupted, and the lock passes on when the
+     * task has ended, or else at the deadline of the operator's command. That interrupt is cleared
+     * before the call returns. Other losses do not interrupt the task.
+     *
      * @param body the task
      * @throws LockLostException if the lock was lost before the task had ended
      */
-    @SuppressWarnings("try") // the resource is used only for its close()
+    @SuppressWarnings("try") // the resources are used only for their close()
     default void run(Runnable body) {
         Objects.requireNonNull(body, "body");
         lock();
-        try (Unlocking unlocking = this::unlock) {
+        try (Unlocking unlocking = this::unlock;
+                InterruptibleWork work = InterruptibleWork.under(this)) {
             body.run();
         }
     }
@@ -209,11 +214,12 @@ public interface DistributedLock extends Lock {
      * @throws LockLostException if the lock was lost before the task had ended
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is used only for its close()
+    @SuppressWarnings("try") // the resources are used only for their close()
     default <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         Objects.requireNonNull(body, "body");
         lock();
-        try (Unlocking unlocking = this::unlock) {
+        try (Unlocking unlocking = this::unlock;
+                InterruptibleWork work = InterruptibleWork.under(this)) {
             return body.call();
         }
     }
@@ -231,12 +237,13 @@ public interface DistributedLock extends Lock {
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      * @throws LockLostException if the lock was lost before the task had ended
      */
-    @SuppressWarnings("try") // the resource is used only for its close()
+    @SuppressWarnings("try") // the resources are used only for their close()
     default void run(Duration maxWait, Runnable body)
             throws InterruptedException, TimeoutException {
         Objects.requireNonNull(body, "body");
         lockWithin(maxWait);
-        try (Unlocking unlocking = this::unlock) {
+        try (Unlocking unlocking = this::unlock;
+                InterruptibleWork work = InterruptibleWork.under(this)) {
             body.run();
         }
     }
@@ -250,12 +257,13 @@ public interface DistributedLock extends Lock {
      *     task has not run
      * @throws Exception if the task throws it
      */
-    @SuppressWarnings("try") // the resource is used only for its close()
+    @SuppressWarnings("try") // the resources are used only for their close()
     default <T extends @Nullable Object> T call(Duration maxWait, Callable<T> body)
             throws Exception {
         Objects.requireNonNull(body, "body");
         lockWithin(maxWait);
-        try (Unlocking unlocking = this::unlock) {
+        try (Unlocking unlocking = this::unlock;
+                InterruptibleWork work = InterruptibleWork.under(this)) {
             return body.call();
         }
     }
@@ -364,6 +372,26 @@ public interface DistributedLock extends Lock {
      * @throws LockLostException if this thread held the lock and lost it
      */
     FencingToken fencingToken();
+
+    /**
+     * Returns a stage that completes when this thread's hold is lost, as {@link LockGrant#lost}
+     * does.
+     *
+     * @throws IllegalMonitorStateException if this thread neither holds the lock nor has lost it
+     */
+    default CompletionStage<LossReason> lost() {
+        return new CompletableFuture<LossReason>().minimalCompletionStage();
+    }
+
+    /**
+     * Returns a stage that completes when an operator requests the release of this thread's hold,
+     * as {@link LockGrant#releaseRequested} does.
+     *
+     * @throws IllegalMonitorStateException if this thread neither holds the lock nor has lost it
+     */
+    default CompletionStage<String> releaseRequested() {
+        return new CompletableFuture<String>().minimalCompletionStage();
+    }
 
     /**
      * Changes when this thread's hold expires, as {@link LockGrant#extend} does. The new deadline

@@ -92,7 +92,8 @@ public interface DistributedSemaphore {
     /**
      * Runs a task while holding one permit: calls {@link #acquire()}, then the task, then {@link
      * LockGrant#release}. Unlike a lock, a permit is not reentrant, so a nested call takes another
-     * one. An interrupt ends the wait for the permit.
+     * one. An interrupt ends the wait for the permit. An operator who takes the permit interrupts
+     * the task, as for {@link DistributedLock#run(Runnable)}.
      *
      * <p>An exception from the task is rethrown unchanged. If the release fails too, its exception
      * is added as a suppressed exception.
@@ -162,7 +163,11 @@ public interface DistributedSemaphore {
 
     private static Unlocking useOnThisThread(LockGrant grant) {
         ThreadBound.bindToThisThread(grant);
-        return grant::release;
+        InterruptibleWork work = InterruptibleWork.under(grant);
+        return () -> {
+            work.close();
+            grant.release();
+        };
     }
 
     private LockGrant acquireWithin(Duration timeout) throws TimeoutException {

@@ -5,11 +5,8 @@ import io.raftlock.client.FencingToken;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -35,8 +32,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * compared with a text column as text, and text for a numeric column must be a number. A key that
  * does not fit the columns causes an {@link IllegalArgumentException}.
  *
- * <p>A call waits for a row that another transaction has locked no longer than the time limit of
- * the token's hold, as described for {@link TableGuard}.
+ * <p>A call waits for a row that another transaction has locked, ends a frozen holder's transaction
+ * in PostgreSQL, and refuses a driver that would repeat failed work, as described for {@link
+ * TableGuard}.
  *
  * <p>Works with PostgreSQL, MySQL, MariaDB, H2, SQL Server, SQLite, and any other database that
  * accepts {@code SELECT ... FOR UPDATE}. With one that does not, the first call fails.
@@ -46,10 +44,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * inserted and deleted, use a {@link TableGuard}.
  */
 public final class ColumnGuard {
-    /** An SQLSTATE. */
-    private static final String WRONG_PARAMETER_COUNT = "07001";
-
     private final TokenColumn fenceColumn;
+    private final boolean endsFrozenTransactions;
 
     /** The names of the unknown database products that have accepted the locking read. */
     private final Set<String> acceptedProducts = ConcurrentHashMap.newKeySet();
@@ -77,11 +73,27 @@ public final class ColumnGuard {
      * @throws IllegalArgumentException if a name is not valid, or there is no key column
      */
     public ColumnGuard(String table, List<String> keyColumns, String tokenColumn) {
-        fenceColumn =
+        this(
                 new TokenColumn(
                         SqlName.table(table),
                         KeyColumns.of(keyColumns),
-                        SqlName.column(tokenColumn));
+                        SqlName.column(tokenColumn)),
+                /* endsFrozenTransactions= */ true);
+    }
+
+    private ColumnGuard(TokenColumn fenceColumn, boolean endsFrozenTransactions) {
+        this.fenceColumn = fenceColumn;
+        this.endsFrozenTransactions = endsFrozenTransactions;
+    }
+
+    /** Returns a guard like this one, as {@link TableGuard#endFrozenTransactions} does. */
+    public ColumnGuard endFrozenTransactions(boolean enabled) {
+        return new ColumnGuard(fenceColumn, enabled);
+    }
+
+    /** Returns the setting of {@link #endFrozenTransactions}. */
+    public boolean endsFrozenTransactions() {
+        return endsFrozenTransactions;
     }
 
     /**
@@ -92,9 +104,9 @@ public final class ColumnGuard {
      */
     public void raiseFenceOrThrow(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        Row row = new Row(connection, token, key);
+        RowFence row = row(connection, token, key);
         if (!row.raiseFence()) {
-            throw new NoSuchRowException(fenceColumn.table(), row.key);
+            throw new NoSuchRowException(fenceColumn.table(), row.key());
         }
     }
 
@@ -116,7 +128,7 @@ public final class ColumnGuard {
      */
     public boolean raiseFence(Connection connection, FencingToken token, Object key)
             throws SQLException {
-        return new Row(connection, token, key).raiseFence();
+        return row(connection, token, key).raiseFence();
     }
 
     /**
@@ -132,9 +144,9 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        Row row = new Row(connection, token, key);
+        RowFence row = row(connection, token, key);
         if (!row.update(assignments, values)) {
-            throw new NoSuchRowException(fenceColumn.table(), row.key);
+            throw new NoSuchRowException(fenceColumn.table(), row.key());
         }
     }
 
@@ -159,7 +171,7 @@ public final class ColumnGuard {
             String assignments,
             @Nullable Object... values)
             throws SQLException {
-        return new Row(connection, token, key).update(assignments, values);
+        return row(connection, token, key).update(assignments, values);
     }
 
     @Override
@@ -167,169 +179,18 @@ public final class ColumnGuard {
         return "ColumnGuard[%s.%s]".formatted(fenceColumn.table(), fenceColumn.column());
     }
 
-    /** One row, as one holder uses it on one connection. */
-    private final class Row {
-        private final Connection connection;
-        private final FencingToken token;
-        private final RowKey key;
-        private final RowWait wait;
-
-        Row(Connection connection, FencingToken token, Object callerKey) throws SQLException {
-            this.connection = connection;
-            this.token = token;
-            key = fenceColumn.keyColumns().resolve(connection, fenceColumn.table(), callerKey);
-            wait = new RowWait(connection, token, fenceColumn.table() + " " + key);
-            // Most calls need no locking read, so a database that rejects it would fail only later.
-            if (Product.of(connection) == Product.OTHER) {
-                String product = connection.getMetaData().getDatabaseProductName();
-                if (!acceptedProducts.contains(product)) {
-                    OptionalLong _ = fenceColumn.read(wait, key);
-                    acceptedProducts.add(product);
-                }
+    private RowFence row(Connection connection, FencingToken token, Object key)
+            throws SQLException {
+        Drivers.requireNoReplay(connection);
+        RowFence row = new RowFence(fenceColumn, connection, token, key, endsFrozenTransactions);
+        // Most calls need no locking read, so a database that rejects it would fail only later.
+        if (Product.of(connection) == Product.OTHER) {
+            String product = connection.getMetaData().getDatabaseProductName();
+            if (!acceptedProducts.contains(product)) {
+                row.lock();
+                acceptedProducts.add(product);
             }
         }
-
-        boolean raiseFence() throws SQLException {
-            if (raise()) {
-                return true;
-            }
-            OptionalLong fence = readFenceOrThrowIfStale();
-            if (fence.isPresent() && fence.getAsLong() < token.value()) {
-                // The row was inserted between the two statements.
-                if (raise()) {
-                    return true;
-                }
-                fence = readFenceOrThrowIfStale();
-            }
-            if (!equalsToken(fence)) {
-                return false;
-            }
-            requireFenceInSnapshot();
-            return true;
-        }
-
-        /**
-         * Raises the fence if it is below the token, and returns whether the row changed. The
-         * statement matches only a row that it changes, so the count is the same whether the driver
-         * reports matched or changed rows.
-         */
-        private boolean raise() throws SQLException {
-            String statement =
-                    "UPDATE %1$s SET %2$s = ? WHERE %3$s AND (%2$s IS NULL OR %2$s < ?)"
-                            .formatted(
-                                    fenceColumn.table().quoted(connection),
-                                    fenceColumn.column().quoted(connection),
-                                    fenceColumn.keyColumns().condition(connection));
-            return wait.run(
-                    statement,
-                    raise -> {
-                        raise.setLong(1, token.value());
-                        int next = key.bind(raise, 2);
-                        raise.setLong(next, token.value());
-                        return countRows(raise) > 0;
-                    });
-        }
-
-        private static int countRows(PreparedStatement update) throws SQLException {
-            int count = update.executeUpdate();
-            if (count < 0) {
-                throw new SQLException(
-                        "a ColumnGuard needs update counts, but the database reported none: roll back, and in SQL Server, SET NOCOUNT OFF");
-            }
-            return count;
-        }
-
-        /**
-         * Checks that the transaction's snapshot includes the raised fence. In MySQL's REPEATABLE
-         * READ, a transaction sees the current version of a row only if it has changed the row
-         * itself. If another connection raised the fence to the same token, the snapshot may
-         * predate that update, and miss the last write of an earlier holder.
-         */
-        private void requireFenceInSnapshot() throws SQLException {
-            if (!connection.getAutoCommit()
-                    && !equalsToken(fenceColumn.readSnapshot(connection, key))) {
-                throw new SQLTransactionRollbackException(
-                        "the row \"%s\" has changed since this transaction took its snapshot: roll back and repeat the transaction"
-                                .formatted(wait.resource()),
-                        Sql.SERIALIZATION_FAILURE);
-            }
-        }
-
-        private boolean equalsToken(OptionalLong fence) {
-            return fence.equals(OptionalLong.of(token.value()));
-        }
-
-        boolean update(String assignments, @Nullable Object[] values) throws SQLException {
-            if (write(assignments, values) > 0) {
-                return true;
-            }
-            if (readFenceOrThrowIfStale().isEmpty()) {
-                return false;
-            }
-            // The row may have been inserted between the update and the read.
-            if (write(assignments, values) > 0) {
-                return true;
-            }
-            OptionalLong fence = readFenceOrThrowIfStale();
-            // With the driver option useAffectedRows, MySQL does not count an unchanged row.
-            if (fence.isPresent()
-                    && !(equalsToken(fence) && Product.of(connection).isMySqlFamily())) {
-                throw new SQLException(
-                        "the row \"%s\" exists, but the update skipped it: check the table's triggers and row security policies"
-                                .formatted(wait.resource()));
-            }
-            return fence.isPresent();
-        }
-
-        /** Returns the highest token that the row has seen, if there is such a row. */
-        private OptionalLong readFenceOrThrowIfStale() throws SQLException {
-            OptionalLong highest = fenceColumn.read(wait, key);
-            if (highest.isPresent() && highest.getAsLong() > token.value()) {
-                throw new StaleTokenException(wait.resource(), token, highest.getAsLong());
-            }
-            return highest;
-        }
-
-        private int write(String assignments, @Nullable Object[] values) throws SQLException {
-            // The line break keeps a trailing comment in the assignments from hiding the condition.
-            String statement =
-                    "UPDATE %1$s SET %2$s = ?, %3$s\nWHERE %4$s AND (%2$s IS NULL OR %2$s <= ?)"
-                            .formatted(
-                                    fenceColumn.table().quoted(connection),
-                                    fenceColumn.column().quoted(connection),
-                                    assignments,
-                                    fenceColumn.keyColumns().condition(connection));
-            return wait.run(
-                    statement,
-                    update -> {
-                        int index = 1;
-                        update.setLong(index++, token.value());
-                        for (Object value : values) {
-                            update.setObject(index++, value);
-                        }
-                        index = key.bind(update, index);
-                        update.setLong(index, token.value());
-                        if (Product.of(connection).isMySqlFamily()) {
-                            requireNoSurplusValues(update, index, assignments, values.length);
-                        }
-                        return countRows(update);
-                    });
-        }
-
-        /**
-         * Throws if there are more values than the assignments have placeholders. MariaDB's driver
-         * ignores surplus parameters, so a surplus value would be bound in place of the row's key.
-         */
-        private static void requireNoSurplusValues(
-                PreparedStatement update, int boundCount, String assignments, int valueCount)
-                throws SQLException {
-            int surplus = boundCount - update.getParameterMetaData().getParameterCount();
-            if (surplus > 0) {
-                throw new SQLException(
-                        "the assignments \"%s\" take %d values, not %d: pass one value for each ?"
-                                .formatted(assignments, valueCount - surplus, valueCount),
-                        WRONG_PARAMETER_COUNT);
-            }
-        }
+        return row;
     }
 }

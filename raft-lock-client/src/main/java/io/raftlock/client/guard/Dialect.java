@@ -22,9 +22,9 @@ enum Dialect {
                 CREATE TABLE IF NOT EXISTS %s (lock_name VARCHAR(512) PRIMARY KEY, token BIGINT NOT NULL);
             END $create$""",
             """
-            INSERT INTO %s AS seen (lock_name, token) VALUES (?, ?)
+            INSERT INTO %s AS seen (lock_name, token) SELECT ?, ? WHERE %s
             ON CONFLICT (lock_name) DO UPDATE SET token = excluded.token WHERE seen.token <= ?
-            RETURNING token"""),
+            RETURNING token, txid_current()"""),
 
     /**
      * Names are stored as bytes, because MySQL's text comparison ignores case and trailing spaces.
@@ -76,7 +76,15 @@ enum Dialect {
      * the token again.
      */
     String raise(String table) {
-        return raiseTemplate.formatted(table);
+        return raiseIf(table, "true");
+    }
+
+    /**
+     * As {@link #raise}, but PostgreSQL does nothing unless the condition holds. Its parameters
+     * come before the last one.
+     */
+    String raiseIf(String table, String condition) {
+        return raiseTemplate.formatted(table, condition);
     }
 
     /** Returns the lock name in the form that the table stores. */

@@ -1,13 +1,13 @@
 package io.raftlock.client.guard;
 
-import io.raftlock.client.AcquireOptions;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
 import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
 import io.raftlock.client.internal.base.ClientLog;
-import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.bridge.ApiAccess;
-import io.raftlock.client.internal.hold.LimitedHolds;
+import io.raftlock.client.internal.hold.IssuedTokens;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,27 +15,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.TimeoutException;
+import java.util.Objects;
 
 import javax.sql.DataSource;
 
-/** One call of {@link TableGuard#call}, on the caller's thread. */
+/** The part of {@link TableGuard#call} that runs under the lock, on the caller's thread. */
 final class GuardedTransaction {
     private static final ClientLog LOG = new ClientLog(GuardedTransaction.class);
 
-    /**
-     * The SQLSTATE classes with which a database refuses a commit: bad data, constraints, triggers
-     * and conflicts. Any other failure may have come after the commit took effect.
-     */
-    private static final Set<String> REFUSALS = Set.of("22", "23", "27", "40", "42", "44", "P0");
-
-    private static final String COMPLETION_UNKNOWN = "40003";
-    private static final String POSTGRESQL_IDLE_TIMEOUT = "25P03";
     private static final String ACTIVE_TRANSACTION = "25001";
-
-    /** How often a call queues if its grant expires before it arrives, as during a pause. */
-    private static final int MAX_EXPIRED_GRANTS = 3;
 
     private interface Step {
         void run() throws SQLException;
@@ -49,97 +37,98 @@ final class GuardedTransaction {
 
     private final TableGuard guard;
     private final DistributedLock lock;
-    private final Duration timeLimit;
+    private final @Nullable Duration timeLimit;
+
+    /** Open from the end of the work until the connection has been returned. */
+    private InterruptibleWork.@Nullable Shield shield;
+
     private boolean isCommitted;
 
-    GuardedTransaction(TableGuard guard, DistributedLock lock, Duration timeLimit) {
+    GuardedTransaction(TableGuard guard, DistributedLock lock, @Nullable Duration timeLimit) {
         this.guard = guard;
         this.lock = lock;
         this.timeLimit = timeLimit;
     }
 
-    <T extends @Nullable Object> T call(
-            DataSource dataSource, Duration maxWait, TableGuard.SqlFunction<T> work)
-            throws SQLException, InterruptedException, TimeoutException {
-        if (lock.holdCount() > 0) {
-            throw new IllegalStateException(
-                    "this thread already holds the lock \"%s\", so the time limit cannot apply: call this without the lock, or use check in a transaction of your own"
-                            .formatted(lock.name()));
-        }
-        try (Turn turn = new Turn(lock)) {
-            acquire(turn, maxWait);
-            turn.endAfter(timeLimit);
-            return underLock(turn, dataSource, work);
-        }
-    }
-
-    private void acquire(Turn turn, Duration maxWait)
-            throws InterruptedException, TimeoutException {
-        AcquireOptions options = AcquireOptions.defaults().maxHold(timeLimit).failIfUnavailable();
-        long waitNanos = Math.max(0, Durations.nanos(maxWait));
-        long startNanos = System.nanoTime();
-        // Without its turn, a caller has no time left, and only asks whether the lock is free.
-        boolean _ = turn.await(waitNanos);
-        for (int attempt = 0; attempt < MAX_EXPIRED_GRANTS; attempt++) {
-            if (lock.tryLock(
-                    Duration.ofNanos(waitNanos - (System.nanoTime() - startNanos)), options)) {
-                return;
-            }
-            if (System.nanoTime() - startNanos >= waitNanos) {
-                break;
-            }
-        }
-        throw new TimeoutException(
-                System.nanoTime() - startNanos >= waitNanos
-                        ? "the lock \"%s\" was still held by another owner after %s"
-                                .formatted(lock.name(), Durations.seconds(maxWait))
-                        : "the lock \"%s\" was not acquired, because a wait of %s or a time limit of %s is shorter than the cluster's response time: raise it"
-                                .formatted(
-                                        lock.name(),
-                                        Durations.seconds(maxWait),
-                                        Durations.seconds(timeLimit)));
-    }
-
+    /** Runs the transaction, and releases the lock. */
     @SuppressWarnings("try") // the cleanups are used only for their close()
-    private <T extends @Nullable Object> T underLock(
-            Turn turn, DataSource dataSource, TableGuard.SqlFunction<T> work) throws SQLException {
-        try (Cleanup unlock = cleanup("release the lock", lock::unlock)) {
+    <T extends @Nullable Object> T call(DataSource dataSource, TableGuard.SqlFunction<T> work)
+            throws SQLException {
+        try (Cleanup unlock = cleanup("release the lock", lock::unlock);
+                InterruptibleWork job = InterruptibleWork.under(lock);
+                Cleanup unshield = this::closeShield) {
             FencingToken token = lock.fencingToken();
             requireExclusiveHold(token);
-            LimitedHolds.find(token).ifPresent(hold -> hold.lost().thenRun(turn::close));
-            Connection connection = dataSource.getConnection();
+            Connection connection = connect(dataSource);
             try (Cleanup close = cleanup("close the connection", connection::close)) {
-                requireHeldAfterPool();
+                requireHeldAfterPool(null);
                 LimitedTransaction transaction = new LimitedTransaction(connection);
-                try (Cleanup restore =
-                        cleanup("restore the connection's limits", transaction::close)) {
+                try (Cleanup discard = transaction::discardIfLost;
+                        Cleanup restore =
+                                cleanup("restore the connection's limits", transaction::close)) {
                     // First, because even turning auto-commit off may wait for the database.
-                    transaction.limitResponses(timeLimit);
+                    limitResponses(transaction);
                     return inTransaction(connection, transaction, token, work);
                 }
             }
         }
     }
 
+    private void openShield() {
+        if (shield == null) {
+            shield = InterruptibleWork.shield();
+        }
+    }
+
+    private void closeShield() {
+        if (shield != null) {
+            shield.close();
+        }
+    }
+
+    private void limitResponses(LimitedTransaction transaction) throws SQLException {
+        transaction
+                .limits()
+                .limitResponses(
+                        Objects.requireNonNullElse(timeLimit, LimitedTransaction.FENCE_WAIT));
+    }
+
     private void requireExclusiveHold(FencingToken token) {
-        if (LimitedHolds.find(token)
-                .filter(hold -> hold.mode().permits() < hold.mode().limit())
-                .isPresent()) {
+        if (IssuedTokens.find(token).filter(hold -> !hold.isExclusive()).isPresent()) {
             throw new IllegalArgumentException(
                     "a guard cannot protect writes under \"%s\", which has several holders at once: use an exclusive lock or a write lock"
                             .formatted(lock.name()));
         }
     }
 
-    private void requireHeldAfterPool() {
+    private Connection connect(DataSource dataSource) throws SQLException {
+        try {
+            return dataSource.getConnection();
+        } catch (SQLException failure) {
+            requireHeldAfterPool(failure);
+            throw failure;
+        }
+    }
+
+    private void requireHeldAfterPool(@Nullable SQLException failure) {
         try {
             FencingToken _ = lock.fencingToken();
         } catch (LockLostException lost) {
-            throw ApiAccess.get()
-                    .lockLost(
-                            lost.reason(),
-                            "the lock \"%s\" was lost (%s) while the call waited for a connection, so the work has not run: enlarge the pool, or raise the time limit"
-                                    .formatted(lock.name(), lost.reason()));
+            LockLostException explained =
+                    ApiAccess.get()
+                            .lockLost(
+                                    lost.reason(),
+                                    "the lock \"%s\" was lost (%s) while the call waited for a connection, so the work has not run%s"
+                                            .formatted(
+                                                    lock.name(),
+                                                    lost.reason(),
+                                                    lost.reason() == LossReason.MAX_HOLD_REACHED
+                                                            ? ": enlarge the pool, or raise the time limit"
+                                                            : ""));
+            if (failure != null) {
+                explained.addSuppressed(failure);
+            }
+            throw explained;
         }
     }
 
@@ -151,7 +140,7 @@ final class GuardedTransaction {
         }
     }
 
-    @SuppressWarnings("try") // the cleanups are used only for their close()
+    @SuppressWarnings("try") // the cleanup is used only for its close()
     private <T extends @Nullable Object> T inTransaction(
             Connection connection,
             LimitedTransaction transaction,
@@ -159,28 +148,25 @@ final class GuardedTransaction {
             TableGuard.SqlFunction<T> work)
             throws SQLException {
         List<LockFence> fences = guard.fences(connection, lock.names(), token);
+        WorkConnection view = new WorkConnection(connection, transaction, token);
         boolean wasAutoCommit = connection.getAutoCommit();
         if (!wasAutoCommit) {
             requireNoTransaction(connection);
         }
         connection.setAutoCommit(false);
-        try (Cleanup end = cleanup("restore auto-commit", () -> end(connection, wasAutoCommit))) {
-            transaction.limit(timeLimit);
-            for (LockFence fence : fences) {
-                fence.raise();
+        try (Cleanup end =
+                cleanup("restore auto-commit", () -> end(connection, transaction, wasAutoCommit))) {
+            T result;
+            try {
+                begin(transaction, fences, token);
+                result = view.run(work);
+                prepareCommit(transaction, fences, token);
+            } catch (Exception failure) {
+                prepareRollback(transaction);
+                new FailedWork(transaction, view, fences.getFirst(), token, lock.name())
+                        .throwIfMisleading(failure);
+                throw failure;
             }
-            transaction.mark();
-            requireHeld(token);
-            makeUpForWaiting(token);
-
-            T result = new WorkConnection(connection).run(work);
-
-            requireHeld(token);
-            transaction.verify();
-            for (LockFence fence : fences) {
-                fence.requireRaised();
-            }
-            requireHeld(token);
             commit(connection);
             return result;
         }
@@ -197,7 +183,7 @@ final class GuardedTransaction {
                 connection.setReadOnly(connection.isReadOnly());
             } else if (product.isMySqlFamily()) {
                 Sql.execute(connection, "SET TRANSACTION READ WRITE");
-            } else if (Sql.query(connection, LimitedTransaction.H2_ID) != null) {
+            } else if (Sql.query(connection, TransactionMark.H2_ID) != null) {
                 throw alreadyInTransaction(null);
             }
         } catch (SQLException failure) {
@@ -216,12 +202,67 @@ final class GuardedTransaction {
                 cause);
     }
 
-    /** Restarts the time limit if the pool or a frozen predecessor has taken much of it. */
-    private void makeUpForWaiting(FencingToken token) {
-        Duration used = timeLimit.minus(LimitedHolds.timeLeft(token).orElse(timeLimit));
-        if (LimitedTransaction.isWorthRestart(used, timeLimit)) {
-            lock.extend(timeLimit);
+    private void begin(LimitedTransaction transaction, List<LockFence> fences, FencingToken token)
+            throws SQLException {
+        transaction.abortOnLoss(token);
+        if (timeLimit != null) {
+            transaction.limit(timeLimit);
+        } else if (guard.endsFrozenTransactions()) {
+            transaction.limitIdleTime(token);
         }
+        long startNanos = System.nanoTime();
+        boolean _ = transaction.awaitFence(_ -> raise(fences, startNanos), /* isFirst= */ true);
+        transaction.mark(fences.getFirst().transactionId());
+        requireHeld(token);
+        if (timeLimit != null) {
+            makeUpForWaiting(token, timeLimit);
+        } else {
+            // The work's statements may take any time.
+            transaction.limits().restoreResponses();
+        }
+    }
+
+    private static boolean raise(List<LockFence> fences, long startNanos) throws SQLException {
+        for (LockFence fence : fences) {
+            long waitedNanos = System.nanoTime() - startNanos;
+            fence.raiseWithin(LimitedTransaction.FENCE_WAIT.minusNanos(waitedNanos));
+        }
+        return true;
+    }
+
+    /** Restarts the time limit if the pool or a frozen predecessor has taken much of it. */
+    private void makeUpForWaiting(FencingToken token, Duration limit) {
+        Duration used = limit.minus(IssuedTokens.timeLeft(token).orElse(limit));
+        if (LimitedTransaction.isWorthRestart(used, limit)) {
+            lock.extend(limit);
+        }
+    }
+
+    private void prepareCommit(
+            LimitedTransaction transaction, List<LockFence> fences, FencingToken token)
+            throws SQLException {
+        openShield();
+        transaction.disarm();
+        requireHeld(token);
+        limitResponses(transaction);
+        if (fences.size() > 1 || !fences.getFirst().isRaisedInSameTransaction()) {
+            transaction.verify();
+            for (LockFence fence : fences) {
+                fence.requireRaised();
+            }
+        }
+        requireHeld(token);
+    }
+
+    private void prepareRollback(LimitedTransaction transaction) {
+        openShield();
+        transaction.disarm();
+        try {
+            limitResponses(transaction);
+        } catch (SQLException closed) {
+            // Then nothing will wait for the database.
+        }
+        transaction.beforeRollback();
     }
 
     private void commit(Connection connection) throws SQLException {
@@ -229,7 +270,7 @@ final class GuardedTransaction {
             connection.commit();
             isCommitted = true;
         } catch (SQLException | RuntimeException failure) {
-            if (failure instanceof SQLException answer && isRefusal(answer)) {
+            if (failure instanceof SQLException answer && SqlErrors.isRefusal(answer)) {
                 throw answer;
             }
             RuntimeException unknown =
@@ -242,22 +283,23 @@ final class GuardedTransaction {
         }
     }
 
-    private static boolean isRefusal(SQLException failure) {
-        String state = String.valueOf(failure.getSQLState());
-        return state.equals(POSTGRESQL_IDLE_TIMEOUT)
-                || (!state.equals(COMPLETION_UNKNOWN)
-                        && REFUSALS.stream().anyMatch(state::startsWith));
-    }
-
     /** Turning auto-commit on commits, so it must never follow a failed rollback. */
-    private void end(Connection connection, boolean wasAutoCommit) throws SQLException {
+    private void end(Connection connection, LimitedTransaction transaction, boolean wasAutoCommit)
+            throws SQLException {
+        openShield();
+        transaction.disarm();
+        if (!isCommitted && connection.isClosed()) {
+            // Makes sure that a pool has noticed.
+            Disconnect.discard(connection);
+            return;
+        }
         try {
             if (!isCommitted) {
                 connection.rollback();
             }
             connection.setAutoCommit(wasAutoCommit);
         } catch (SQLException | RuntimeException failure) {
-            Sql.abort(connection, failure);
+            Disconnect.discard(connection);
             throw failure;
         }
     }

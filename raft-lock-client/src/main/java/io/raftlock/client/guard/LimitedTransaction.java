@@ -1,85 +1,126 @@
 package io.raftlock.client.guard;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.LockLostException;
+import io.raftlock.client.internal.hold.IssuedTokens;
+
 import org.jspecify.annotations.Nullable;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps a holder's transaction within a time limit, and tells it from a later transaction on the
- * same connection. This is for frameworks that begin and commit transactions themselves;
+ * Keeps a holder's transaction from outlasting its hold, and tells it from a later transaction on
+ * the same connection. This is for frameworks that begin and commit transactions themselves;
  * applications call {@link TableGuard#run}. For use by one thread at a time.
  *
- * <p>With auto-commit off, call {@link #limit} once before the first guard if the hold has a time
- * limit, {@link #mark} after that guard, {@link #verify} just before the commit, and {@link #close}
- * after the commit or rollback, before the connection returns to its pool. Databases other than
- * PostgreSQL, MySQL, MariaDB and H2 are neither limited nor verified, and H2 cannot end an idle
- * transaction.
+ * <p>With auto-commit off, a framework calls:
+ *
+ * <ol>
+ *   <li>{@link #abortOnLoss}, and {@link #limit} if the hold has a time limit or else {@link
+ *       #limitIdleTime};
+ *   <li>its guard, through {@link #awaitFence}, and then {@link #mark};
+ *   <li>{@link #disarm} and {@link #verify} just before the commit, or {@link #beforeRollback};
+ *   <li>{@link #close} and {@link #discardIfLost} after the commit or rollback, before the
+ *       connection returns to its pool. If it may return with the commit, {@code close} comes just
+ *       before that.
+ * </ol>
+ *
+ * <p>Databases other than PostgreSQL, MySQL, MariaDB and H2 are neither limited nor verified, and
+ * H2 cannot end an idle transaction.
  */
 public final class LimitedTransaction implements AutoCloseable {
-    /**
-     * How much longer than the limit the driver waits, so that the database's error comes first.
-     */
-    private static final Duration RESPONSE_MARGIN = Duration.ofSeconds(5);
+    /** How long a holder without a time limit waits for its fence. */
+    static final Duration FENCE_WAIT = SessionLimits.IDLE_LIMIT.plus(SessionLimits.MARGIN);
 
-    private static final int UNCHANGED = -1;
-    private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
-    private static final String POSTGRESQL_ID = "SELECT txid_current()";
+    /** InnoDB's default wait for a row, less the error of its timer. */
+    private static final Duration USUAL_ROW_WAIT = Duration.ofSeconds(49);
 
-    /** Null while the transaction has changed nothing. */
-    static final String H2_ID = "SELECT TRANSACTION_ID()";
-
-    /**
-     * A session variable of MySQL.
-     *
-     * @param value an expression, in which {@code %1$s} is the old value and {@code %2$d} the limit
-     *     in seconds
-     */
-    private record Variable(String name, String value) {
-        /** Saves the old value on the server, which spares a round trip. */
-        String set(int seconds) {
-            String variable = "@@SESSION." + name;
-            return "@raft_lock_%s = %s, %s = CAST(%s AS UNSIGNED)"
-                    .formatted(name, variable, variable, value.formatted(variable, seconds));
-        }
-
-        String restore() {
-            return "@@SESSION.%1$s = @raft_lock_%1$s, @raft_lock_%1$s = NULL".formatted(name);
-        }
-    }
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+    private static final int VALIDATION_SECONDS = 1;
 
     private final Connection connection;
     private final Product product;
-    private int networkTimeoutMillis = UNCHANGED;
-    private boolean hasSetVariables;
-    private boolean hasSavepoint;
-    private @Nullable String id;
+    private final SessionLimits limits;
+    private final TransactionMark mark;
+    private final LossAbort abort;
+    private @Nullable Duration timeLimit;
+
+    /** When the idle limit was set, or null if it does not apply. */
+    private @Nullable Long idleLimitNanos;
+
+    private TransactionMark.Fate fate = TransactionMark.Fate.OPEN;
+    private boolean hasFailedVerification;
+
+    /** When the rollback began, or null. */
+    private @Nullable Long failedNanos;
 
     /** Prepares for a transaction on the connection, and changes nothing yet. */
     public LimitedTransaction(Connection connection) throws SQLException {
         this.connection = connection;
         this.product = Product.of(connection);
+        this.limits = new SessionLimits(connection, product);
+        this.mark = new TransactionMark(connection, product);
+        this.abort = new LossAbort(connection, mark);
+    }
+
+    SessionLimits limits() {
+        return limits;
+    }
+
+    LossAbort lossAbort() {
+        return abort;
+    }
+
+    /**
+     * Aborts the connection, from another thread, as soon as the client learns that the token's
+     * hold is lost. Does nothing for a token that was rebuilt from its number.
+     */
+    public void abortOnLoss(FencingToken token) {
+        IssuedTokens.find(token).ifPresent(abort::arm);
+    }
+
+    /**
+     * Ends the effect of {@link #abortOnLoss}, after any abort that has begun. Check afterwards
+     * that the lock is still held.
+     */
+    public void disarm() {
+        abort.disarm();
     }
 
     /**
      * Has the database end the connection's transaction if it stays idle for the time limit, and
      * any statement that waits for a row for that long. Stricter limits on statements stay in
-     * force. MySQL and MariaDB round the limit up to whole seconds.
+     * force. MySQL and MariaDB round the limit up to whole seconds. A later call can only shorten
+     * the limit.
      *
      * @param time the time limit of the hold
      */
     public void limit(Duration time) throws SQLException {
-        limitResponses(time);
-        if (product == Product.POSTGRESQL) {
-            id = Sql.query(connection, POSTGRESQL_ID + postgreSqlLimits(Sql.timeoutMillis(time)));
-        } else if (product.isMySqlFamily()) {
-            int seconds = Sql.timeoutSeconds(time);
-            set(variables().map(variable -> variable.set(seconds)));
-            hasSetVariables = true;
+        if (timeLimit == null || time.compareTo(timeLimit) < 0) {
+            mark.offerId(limits.limit(time));
+            timeLimit = time;
+            idleLimitNanos = null;
+        }
+    }
+
+    /**
+     * Has MySQL or MariaDB end the transaction if it stays idle, or leaves a result unread, for 60
+     * seconds. Stricter limits stay in force. Does nothing if the transaction or the token's hold
+     * has a time limit.
+     */
+    public void limitIdleTime(FencingToken token) throws SQLException {
+        if (product.isMySqlFamily()
+                && timeLimit == null
+                && idleLimitNanos == null
+                && IssuedTokens.timeLeft(token).isEmpty()) {
+            limits.limitIdleTime();
+            idleLimitNanos = System.nanoTime();
         }
     }
 
@@ -91,73 +132,55 @@ public final class LimitedTransaction implements AutoCloseable {
         return wait.multipliedBy(10).compareTo(timeLimit) > 0;
     }
 
-    /** Has the driver give up on a silent database, without a round trip. */
-    void limitResponses(Duration time) throws SQLException {
-        int millis = Sql.timeoutMillis(time) + (int) RESPONSE_MARGIN.toMillis();
-        try {
-            int preset = connection.getNetworkTimeout();
-            if (preset == 0 || preset > millis) {
-                connection.setNetworkTimeout(Runnable::run, millis);
-                networkTimeoutMillis = preset;
-            }
-        } catch (SQLFeatureNotSupportedException unsupported) {
-            // The database's own limits still apply.
-        }
+    /**
+     * Calls a guard, and returns its result. InnoDB gives up on a row before a frozen predecessor
+     * has reached the idle limit, so the guard is then called again, unless the application has
+     * chosen a shorter wait.
+     */
+    public <T extends @Nullable Object> T awaitFence(TableGuard.SqlFunction<T> guard)
+            throws SQLException {
+        return awaitFence(guard, /* isFirst= */ false);
     }
 
     /**
-     * These settings end with the transaction. A holder that freezes while it receives a large
-     * result is not idle, so TCP has to give up on it.
+     * As {@link #awaitFence(TableGuard.SqlFunction)}.
+     *
+     * @param isFirst whether nothing precedes the guard, so that it can always be repeated
      */
-    private String postgreSqlLimits(int millis) throws SQLException {
-        String limits =
-                """
-                , set_config('idle_in_transaction_session_timeout', '%1$d', true)
-                , CASE WHEN current_setting('statement_timeout')::interval NOT BETWEEN '1 ms' AND '%1$d ms'
-                    THEN set_config('statement_timeout', '%1$d', true) END""";
-        if (connection.getMetaData().getDatabaseMajorVersion() >= 12) {
-            limits += ", set_config('tcp_user_timeout', '%1$d', true)";
+    <T extends @Nullable Object> T awaitFence(TableGuard.SqlFunction<T> guard, boolean isFirst)
+            throws SQLException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                return guard.apply(connection);
+            } catch (SQLException failure) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (idleLimitNanos == null
+                        || !SqlErrors.isRowTimeoutOfMySql(failure)
+                        || waited.compareTo(FENCE_WAIT) >= 0
+                        || !(isFirst || mayGoOnAfter(waited))) {
+                    throw failure;
+                }
+                // MariaDB can be told not to wait at all.
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+            }
         }
-        return limits.formatted(millis);
     }
 
-    /** In MariaDB, the three timeouts for idle transactions would override {@code wait_timeout}. */
-    private Stream<Variable> variables() {
-        Stream<Variable> common =
-                Stream.of(
-                        new Variable("wait_timeout", "%2$d"),
-                        new Variable("net_write_timeout", "%2$d"),
-                        new Variable("innodb_lock_wait_timeout", "LEAST(%1$s, %2$d)"));
-        if (product == Product.MYSQL) {
-            return common;
-        }
-        return Stream.concat(
-                common,
-                Stream.of("", "readonly_", "write_")
-                        .map(kind -> new Variable("idle_" + kind + "transaction_timeout", "0")));
-    }
-
-    private void set(Stream<String> assignments) throws SQLException {
-        Sql.execute(connection, assignments.collect(Collectors.joining(", ", "SET ", "")));
+    private boolean mayGoOnAfter(Duration waited) throws SQLException {
+        return waited.compareTo(USUAL_ROW_WAIT) >= 0
+                && "0".equals(Sql.query(connection, "SELECT @@innodb_rollback_on_timeout"));
     }
 
     /** Records which transaction has raised the fence. Further calls do nothing. */
     public void mark() throws SQLException {
-        if (product.isMySqlFamily() && !hasSavepoint) {
-            // MySQL shows no transaction id, but a savepoint ends with its transaction.
-            Sql.execute(connection, "SAVEPOINT raft_lock_mark");
-            hasSavepoint = true;
-        } else if (id == null) {
-            id = currentId();
-        }
+        mark.set();
     }
 
-    private @Nullable String currentId() throws SQLException {
-        return switch (product) {
-            case POSTGRESQL -> Sql.query(connection, POSTGRESQL_ID);
-            case H2 -> Sql.query(connection, H2_ID);
-            case MYSQL, MARIADB, SQL_SERVER, SQLITE, OTHER -> null;
-        };
+    /** As {@link #mark()}, with the id that a fence may have learned. */
+    void mark(@Nullable String id) throws SQLException {
+        mark.offerId(id);
+        mark.set();
     }
 
     /**
@@ -168,46 +191,122 @@ public final class LimitedTransaction implements AutoCloseable {
      * @throws SQLException if an earlier error has aborted it, or the database has disconnected
      */
     public void verify() throws SQLException {
-        if (hasSavepoint) {
-            try {
-                Sql.execute(connection, "RELEASE SAVEPOINT raft_lock_mark");
-            } catch (SQLException failure) {
-                if (failure.getErrorCode() == MYSQL_NO_SUCH_SAVEPOINT) {
-                    throw ended(failure);
-                }
-                throw failure;
-            }
-        } else if (id != null && !id.equals(currentId())) {
+        if (!mark.isCurrent()) {
+            hasFailedVerification = true;
             throw ended(null);
         }
     }
 
-    private static IllegalStateException ended(@Nullable SQLException cause) {
+    boolean hasFailedVerification() {
+        return hasFailedVerification;
+    }
+
+    static IllegalStateException ended(@Nullable Throwable cause) {
         return new IllegalStateException(
                 "the guarded transaction ended before its work did, so part of the work may have been committed: do not send COMMIT, ROLLBACK or DDL in it, and do not ignore SQL errors",
                 cause);
     }
 
     /**
-     * Restores the connection's settings. If that fails, aborts the connection, so that nobody else
-     * gets it with these limits.
+     * Disarms, and finds out for {@link #earlyCommit} whether the work has committed by itself. The
+     * transaction must be rolled back afterwards.
+     */
+    public void beforeRollback() {
+        disarm();
+        failedNanos = System.nanoTime();
+        if (!abort.hasAborted()) {
+            fate = mark.fate();
+        }
+    }
+
+    /** Returns what {@link #beforeRollback} or an abort has found. */
+    TransactionMark.Fate fate() {
+        return abort.hasAborted() ? abort.fate() : fate;
+    }
+
+    /**
+     * Returns what to throw in place of the work's failure, if {@link #beforeRollback} or an abort
+     * has found that the rollback came too late for part of the work.
+     */
+    public Optional<IllegalStateException> earlyCommit(Throwable failure) {
+        boolean hasCommitted =
+                switch (fate()) {
+                    case COMMITTED -> true;
+                    case ENDED -> !SqlErrors.mayHaveRolledBack(failure);
+                    case OPEN, ROLLED_BACK, UNKNOWN -> false;
+                };
+        return hasCommitted ? Optional.of(ended(failure)) : Optional.empty();
+    }
+
+    /**
+     * Returns what to throw in place of a failure before the commit, if a hold that was passed to
+     * {@link #abortOnLoss} is lost.
+     */
+    public Optional<LockLostException> loss(Throwable failure) {
+        LockLostException loss = abort.loss();
+        if (loss != null) {
+            loss.addSuppressed(failure);
+        }
+        return Optional.ofNullable(loss);
+    }
+
+    /**
+     * Returns what to throw in place of a failure before the commit, if the database may have
+     * disconnected because of {@link #limitIdleTime}.
+     */
+    public Optional<SQLException> idleTimeout(Throwable failure) {
+        long endNanos = failedNanos == null ? System.nanoTime() : failedNanos;
+        if (idleLimitNanos == null
+                || SqlErrors.hasCause(failure, SocketTimeoutException.class)
+                || endNanos - idleLimitNanos < SessionLimits.IDLE_LIMIT.toNanos()
+                || isConnected()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new SQLNonTransientConnectionException(
+                        "the database has ended the guarded transaction, most likely because it was idle or left a result unread for %s s: allow it more time with maxHold, which in TableGuard.run is the time limit"
+                                .formatted(SessionLimits.IDLE_LIMIT.toSeconds()),
+                        SqlErrors.CONNECTION_FAILURE,
+                        failure));
+    }
+
+    private boolean isConnected() {
+        try {
+            return connection.isValid(VALIDATION_SECONDS);
+        } catch (SQLException closed) {
+            return false;
+        }
+    }
+
+    /**
+     * Aborts the connection of an ended transaction if the next holder may be about to end it. That
+     * hits a backend of PostgreSQL and not a transaction, so it would fail the connection's next
+     * user.
+     *
+     * @return whether it has aborted the connection
+     */
+    public boolean discardIfLost() {
+        boolean isAtRisk = product == Product.POSTGRESQL && abort.loss() != null;
+        if (isAtRisk) {
+            Disconnect.discard(connection);
+        }
+        return isAtRisk;
+    }
+
+    /**
+     * Disarms, and restores the connection's settings. If that fails, aborts the connection, so
+     * that nobody else gets it with these limits.
      */
     @Override
     public void close() throws SQLException {
-        if (connection.isClosed()) {
-            return;
-        }
+        disarm();
+        timeLimit = null;
         try {
-            if (hasSetVariables) {
-                hasSetVariables = false;
-                set(variables().map(Variable::restore));
-            }
-            if (networkTimeoutMillis != UNCHANGED) {
-                connection.setNetworkTimeout(Runnable::run, networkTimeoutMillis);
-                networkTimeoutMillis = UNCHANGED;
+            if (!connection.isClosed()) {
+                limits.restore();
             }
         } catch (SQLException | RuntimeException failure) {
-            Sql.abort(connection, failure);
+            Disconnect.discard(connection);
             throw failure;
         }
     }

@@ -3,11 +3,15 @@ package io.raftlock.client.guard;
 import io.raftlock.client.FencingToken;
 import io.raftlock.protocol.LockName;
 
+import org.jspecify.annotations.Nullable;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -24,7 +28,17 @@ final class LockFence {
     private final RowKey key;
     private final RowWait wait;
 
-    LockFence(TokenColumn column, Connection connection, String lockName, FencingToken token)
+    /** Null unless this holder ends the transactions of frozen ones. */
+    private final @Nullable Eviction eviction;
+
+    private @Nullable String transactionId;
+
+    LockFence(
+            TokenColumn column,
+            Connection connection,
+            String lockName,
+            FencingToken token,
+            boolean endsFrozenTransactions)
             throws SQLException {
         this.column = column;
         this.connection = connection;
@@ -33,6 +47,25 @@ final class LockFence {
         this.dialect = Dialect.of(connection);
         this.key = RowKey.of(List.of(dialect.key(name)));
         this.wait = new RowWait(connection, token, name);
+        this.eviction =
+                endsFrozenTransactions && dialect == Dialect.POSTGRESQL
+                        ? new Eviction(wait, FenceMarks.ofLock(connection, column, key, token))
+                        : null;
+    }
+
+    /** As {@link #raise}, but a hold without a time limit waits no longer than this. */
+    void raiseWithin(Duration maxWait) throws SQLException {
+        wait.setMaxWait(maxWait);
+        try {
+            raise();
+        } finally {
+            wait.setMaxWait(null);
+        }
+    }
+
+    /** Returns the id of the transaction that has raised the fence, if the database has told it. */
+    @Nullable String transactionId() {
+        return transactionId;
     }
 
     /**
@@ -49,7 +82,7 @@ final class LockFence {
             if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
                 throw new SQLTransactionRollbackException(
                         "another transaction checked this lock first: retry this transaction",
-                        Sql.SERIALIZATION_FAILURE,
+                        SqlErrors.SERIALIZATION_FAILURE,
                         insertedMeanwhile);
             }
             stored = upsert();
@@ -59,22 +92,78 @@ final class LockFence {
 
     /** Returns the stored token, if the database reports it. */
     private OptionalLong upsert() throws SQLException {
+        String table = column.table().quoted(connection);
+        if (eviction != null) {
+            OptionalLong stored = upsertIfFree(table, eviction);
+            if (stored.isPresent()) {
+                return stored;
+            }
+            eviction.awaitRow();
+        }
         return wait.run(
-                dialect.raise(column.table().quoted(connection)),
+                dialect.raise(table),
                 upsert -> {
                     bind(upsert, token.value());
                     if (dialect == Dialect.POSTGRESQL) {
-                        return TokenColumn.tokenOf(upsert);
+                        return returnedToken(upsert);
                     }
                     upsert.executeUpdate();
                     return OptionalLong.empty();
                 });
     }
 
+    private OptionalLong upsertIfFree(String table, Eviction claim) throws SQLException {
+        return wait.run(
+                dialect.raiseIf(table, claim.ifFree()),
+                upsert -> {
+                    key.bind(upsert, 1);
+                    upsert.setLong(2, token.value());
+                    upsert.setLong(claim.bind(upsert, 3), token.value());
+                    return returnedToken(upsert);
+                });
+    }
+
+    private OptionalLong returnedToken(PreparedStatement upsert) throws SQLException {
+        try (ResultSet rows = upsert.executeQuery()) {
+            if (!rows.next()) {
+                return OptionalLong.empty();
+            }
+            transactionId = rows.getString(2);
+            return OptionalLong.of(rows.getLong(1));
+        }
+    }
+
     private void bind(PreparedStatement upsert, long raiseTo) throws SQLException {
         key.bind(upsert, 1);
         upsert.setLong(2, token.value());
         upsert.setLong(3, raiseTo);
+    }
+
+    /** Returns the token that is committed, once this holder's transaction has ended. */
+    long committedToken() throws SQLException {
+        return column.readSnapshot(connection, key).orElse(0);
+    }
+
+    /**
+     * Returns whether one query shows both that the fence stands at the token, and that the
+     * transaction which has raised it is still open. Only PostgreSQL can.
+     */
+    boolean isRaisedInSameTransaction() throws SQLException {
+        if (transactionId == null) {
+            return false;
+        }
+        String query =
+                "SELECT token, txid_current() FROM "
+                        + column.table().quoted(connection)
+                        + " WHERE lock_name = ?";
+        try (PreparedStatement select = connection.prepareStatement(query)) {
+            key.bind(select, 1);
+            try (ResultSet rows = select.executeQuery()) {
+                return rows.next()
+                        && rows.getLong(1) == token.value()
+                        && transactionId.equals(rows.getString(2));
+            }
+        }
     }
 
     /** Throws unless the fence stands at the token. */
@@ -128,7 +217,7 @@ final class LockFence {
             throw new SQLTransactionRollbackException(
                     "a holder of \"%s\" has committed since this transaction took its snapshot: roll back and repeat the transaction, with the check before its first query"
                             .formatted(name),
-                    Sql.SERIALIZATION_FAILURE);
+                    SqlErrors.SERIALIZATION_FAILURE);
         }
     }
 }

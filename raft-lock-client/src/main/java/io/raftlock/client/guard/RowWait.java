@@ -1,7 +1,9 @@
 package io.raftlock.client.guard;
 
 import io.raftlock.client.FencingToken;
-import io.raftlock.client.internal.hold.LimitedHolds;
+import io.raftlock.client.internal.hold.IssuedTokens;
+
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -16,10 +18,8 @@ import java.util.Set;
 /**
  * Runs the statements that lock a fence's row on behalf of one holder. They wait for the row no
  * longer than the hold's time limit, and leave the connection's settings as they were.
- *
- * @param resource the lock or the row, for messages
  */
-record RowWait(Connection connection, FencingToken token, String resource) {
+final class RowWait {
     /** PostgreSQL's lock timeout and cancelled statement. */
     private static final Set<String> POSTGRESQL_TIMEOUTS = Set.of("55P03", "57014");
 
@@ -33,9 +33,50 @@ record RowWait(Connection connection, FencingToken token, String resource) {
         T execute(PreparedStatement statement) throws SQLException;
     }
 
+    private final Connection connection;
+    private final FencingToken token;
+    private final String resource;
+
+    /** The longest wait of a hold without a time limit, or null to leave it to the database. */
+    private @Nullable Duration maxWait;
+
+    /** Why the holder cannot end the transaction in its way, if it has tried. */
+    private @Nullable String obstacle;
+
+    /**
+     * Prepares the waits for one row.
+     *
+     * @param resource the lock or the row, for messages
+     */
+    RowWait(Connection connection, FencingToken token, String resource) {
+        this.connection = connection;
+        this.token = token;
+        this.resource = resource;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    FencingToken token() {
+        return token;
+    }
+
+    String resource() {
+        return resource;
+    }
+
+    void setMaxWait(@Nullable Duration maxWait) {
+        this.maxWait = maxWait;
+    }
+
+    void cannotEndTransaction(String reason) {
+        obstacle = reason;
+    }
+
     <T> T run(String sql, Execution<T> execution) throws SQLException {
         Product product = Product.of(connection);
-        Duration left = LimitedHolds.timeLeft(token).orElse(null);
+        Duration left = IssuedTokens.timeLeft(token).orElse(maxWait);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             if (left == null) {
                 return execution.execute(statement);
@@ -62,7 +103,7 @@ record RowWait(Connection connection, FencingToken token, String resource) {
                 }
             };
         } catch (SQLException failure) {
-            throw isTimeout(product, failure) ? explain(failure) : failure;
+            throw isTimeout(product, failure) ? explain(failure) : SqlErrors.standardize(failure);
         }
     }
 
@@ -108,8 +149,12 @@ record RowWait(Connection connection, FencingToken token, String resource) {
     /** Keeps the standard type and the codes, by which frameworks classify a failure. */
     private SQLException explain(SQLException failure) {
         String message =
-                "timed out waiting for the fence of \"%s\": most likely an earlier holder of the lock is paused in an open transaction; end that transaction, or have all holders use TableGuard.run with the same time limit, after which the database ends it"
-                        .formatted(resource);
+                "timed out waiting for the fence of \"%s\": most likely an earlier holder of the lock is paused in an open transaction%s; retry, or end that transaction in the database"
+                        .formatted(
+                                resource,
+                                obstacle == null
+                                        ? ""
+                                        : ", which this holder cannot end because " + obstacle);
         String state = failure.getSQLState();
         int code = failure.getErrorCode();
         if (failure instanceof SQLTimeoutException) {

@@ -10,9 +10,6 @@ import java.time.Duration;
 
 /** The plain JDBC steps that the guards share. */
 final class Sql {
-    /** The SQLSTATE that tells the caller to retry the transaction. */
-    static final String SERIALIZATION_FAILURE = "40001";
-
     private static final Duration MAX_TIMEOUT = Duration.ofDays(24);
 
     private Sql() {}
@@ -28,15 +25,6 @@ final class Sql {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             return rows.next() ? rows.getString(1) : null;
-        }
-    }
-
-    /** Makes a connection unusable after a failure that has left it in an unknown state. */
-    static void abort(Connection connection, Exception cause) {
-        try {
-            connection.abort(Runnable::run);
-        } catch (SQLException | RuntimeException failure) {
-            cause.addSuppressed(failure);
         }
     }
 

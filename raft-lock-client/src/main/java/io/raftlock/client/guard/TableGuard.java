@@ -23,7 +23,7 @@ import javax.sql.DataSource;
  * Works with PostgreSQL, MySQL, MariaDB and H2. Safe for use by several threads.
  *
  * <pre>{@code
- * guard.run(dataSource, client.lock("orders/42"), Duration.ofSeconds(10), connection -> {
+ * guard.run(dataSource, client.lock("orders/42"), connection -> {
  *     // ... read and write ...
  * });
  * }</pre>
@@ -34,9 +34,13 @@ import javax.sql.DataSource;
  * come after that of a later one. The same token is accepted repeatedly, so a holder may run many
  * transactions.
  *
- * <p>If the hold has a time limit, a check waits no longer than what is left of it, rounded up to
- * whole seconds, and then throws {@link SQLException}. It finds the limit through the token object
- * that the hold returned; a token that was rebuilt from its number has none.
+ * <p>A check that has waited for a second in PostgreSQL {@linkplain #endFrozenTransactions ends the
+ * earlier holder's transaction}. If the hold has a time limit, a check waits no longer than what is
+ * left of it, rounded up to whole seconds, and then throws {@link SQLException}. Both need the
+ * token object that the hold returned, not one that was rebuilt from its number.
+ *
+ * <p>A connection whose driver would repeat failed work by itself, as with MariaDB's {@code
+ * transactionReplay}, is refused with {@link IllegalStateException}.
  *
  * <p>Above READ COMMITTED, a check ends with a serialization failure if the transaction's snapshot
  * lacks an earlier holder's commit, and may do so if it had to wait: retry the transaction.
@@ -47,7 +51,7 @@ import javax.sql.DataSource;
 public final class TableGuard {
     private static final String DEFAULT_TABLE = "raft_lock_guard";
 
-    /** How long a call waits for its lock by default, beyond one frozen holder's time limit. */
+    /** How long a call waits for its lock by default, beyond the delay by one frozen holder. */
     private static final Duration DEFAULT_QUEUE_TIME = Duration.ofSeconds(30);
 
     /** The work of a guarded transaction. */
@@ -65,6 +69,7 @@ public final class TableGuard {
     }
 
     private final TokenColumn tokenColumn;
+    private final boolean endsFrozenTransactions;
 
     /** Uses the table {@code raft_lock_guard}. */
     public TableGuard() {
@@ -79,11 +84,33 @@ public final class TableGuard {
      * @throws IllegalArgumentException if the name is not valid
      */
     public TableGuard(String table) {
-        tokenColumn =
+        this(
                 new TokenColumn(
                         SqlName.table(table),
                         KeyColumns.of(List.of("lock_name")),
-                        SqlName.column("token"));
+                        SqlName.column("token")),
+                /* endsFrozenTransactions= */ true);
+    }
+
+    private TableGuard(TokenColumn tokenColumn, boolean endsFrozenTransactions) {
+        this.tokenColumn = tokenColumn;
+        this.endsFrozenTransactions = endsFrozenTransactions;
+    }
+
+    /**
+     * Returns a guard like this one, which does or does not end the transactions of frozen holders.
+     * By default it does. In PostgreSQL, a holder that has waited for the fence for a second then
+     * terminates the backend of an earlier holder with the same login. In MySQL and MariaDB, a
+     * transaction without a time limit that this library manages may stay idle for 60 seconds.
+     * Otherwise, a frozen holder without a time limit blocks the fence until it resumes.
+     */
+    public TableGuard endFrozenTransactions(boolean enabled) {
+        return new TableGuard(tokenColumn, enabled);
+    }
+
+    /** Returns the setting of {@link #endFrozenTransactions}. */
+    public boolean endsFrozenTransactions() {
+        return endsFrozenTransactions;
     }
 
     /**
@@ -96,20 +123,25 @@ public final class TableGuard {
         Sql.execute(connection, dialect.create(tokenColumn.table().quoted(connection)));
     }
 
+    /** As {@link #call(DataSource, DistributedLock, SqlFunction)}, without a result. */
+    public void run(DataSource dataSource, DistributedLock lock, SqlConsumer work)
+            throws SQLException, InterruptedException, TimeoutException {
+        Boolean _ = call(dataSource, lock, withoutResult(work));
+    }
+
     /** As {@link #call(DataSource, DistributedLock, Duration, SqlFunction)}, without a result. */
     public void run(
             DataSource dataSource, DistributedLock lock, Duration timeLimit, SqlConsumer work)
             throws SQLException, InterruptedException, TimeoutException {
+        Boolean _ = call(dataSource, lock, timeLimit, withoutResult(work));
+    }
+
+    private static SqlFunction<Boolean> withoutResult(SqlConsumer work) {
         Objects.requireNonNull(work, "work");
-        Boolean _ =
-                call(
-                        dataSource,
-                        lock,
-                        timeLimit,
-                        connection -> {
-                            work.accept(connection);
-                            return true;
-                        });
+        return connection -> {
+            work.accept(connection);
+            return true;
+        };
     }
 
     /**
@@ -122,25 +154,47 @@ public final class TableGuard {
      * <p>The work returns to commit, and throws to roll back. After an SQL error, it can go on only
      * by rolling back to a savepoint. Closing the connection has no effect.
      *
-     * <p>The call waits for the lock for the time limit plus 30 seconds.
+     * <p>If the lock is lost, the transaction ends at once, and its connection with it. If an
+     * operator has taken the lock, the work is also interrupted. MySQL and MariaDB end a
+     * transaction that has been idle for 60 seconds.
+     *
+     * <p>The call waits up to 90 seconds for the lock, 65 for the fence, and 70 for the commit. The
+     * work itself may take any time.
      *
      * @param lock an exclusive lock or a lock set, which this thread does not hold
-     * @param timeLimit how long the work may take. After that the lock is lost, and PostgreSQL,
-     *     MySQL and MariaDB end a transaction that has been idle for as long
      * @throws TimeoutException if the lock stayed with other owners; the work has not run
      * @throws InterruptedException if the thread was interrupted before it acquired the lock
      * @throws io.raftlock.client.ClusterUnavailableException if the cluster did not respond; the
      *     work has not run
-     * @throws io.raftlock.client.LockLostException if the lock was lost, or the time was up, before
-     *     the commit; nothing was committed
+     * @throws io.raftlock.client.LockLostException if the lock was lost before the commit; nothing
+     *     was committed. Whatever the work threw is added as a suppressed exception
      * @throws StaleTokenException if the guard has seen a later holder; the work has not run
      * @throws SQLException if a statement failed, even if the work caught the exception, or the
      *     database refused the commit; nothing was committed
      * @throws io.raftlock.client.OutcomeUnknownException if the database did not confirm the
-     *     commit, which may have taken effect
+     *     commit, which may have taken effect, or cannot tell whether the work has committed with
+     *     SQL text
      * @throws IllegalStateException if the connection was already in a transaction, or the work
      *     tried to end the transaction. What the work has committed with SQL text, such as {@code
-     *     COMMIT} or MySQL's DDL, stays committed
+     *     COMMIT} or MySQL's DDL, stays committed, and is reported even if the work then fails
+     */
+    public <T extends @Nullable Object> T call(
+            DataSource dataSource, DistributedLock lock, SqlFunction<T> work)
+            throws SQLException, InterruptedException, TimeoutException {
+        Objects.requireNonNull(dataSource, "dataSource");
+        Objects.requireNonNull(work, "work");
+        GuardedAcquire.unlimited(lock, DEFAULT_QUEUE_TIME.plus(SessionLimits.IDLE_LIMIT));
+        return new GuardedTransaction(this, lock, /* timeLimit= */ null).call(dataSource, work);
+    }
+
+    /**
+     * As {@link #call(DataSource, DistributedLock, SqlFunction)}, with a time limit. The call waits
+     * for the lock for the time limit plus 30 seconds, for the fence for the time limit, and for
+     * each response of the database for the time limit plus 5 seconds.
+     *
+     * @param timeLimit how long the work may take: the hold's {@code maxHold}. After that the lock
+     *     is lost, and PostgreSQL, MySQL and MariaDB end a transaction that has been idle for as
+     *     long
      */
     public <T extends @Nullable Object> T call(
             DataSource dataSource, DistributedLock lock, Duration timeLimit, SqlFunction<T> work)
@@ -166,7 +220,9 @@ public final class TableGuard {
             throws SQLException, InterruptedException, TimeoutException {
         Objects.requireNonNull(dataSource, "dataSource");
         Objects.requireNonNull(work, "work");
-        return new GuardedTransaction(this, lock, timeLimit).call(dataSource, maxWait, work);
+        try (Turn _ = GuardedAcquire.limited(lock, maxWait, timeLimit)) {
+            return new GuardedTransaction(this, lock, timeLimit).call(dataSource, work);
+        }
     }
 
     /**
@@ -225,9 +281,10 @@ public final class TableGuard {
 
     List<LockFence> fences(Connection connection, List<String> lockNames, FencingToken token)
             throws SQLException {
+        Drivers.requireNoReplay(connection);
         List<LockFence> fences = new ArrayList<>();
         for (String name : lockNames) {
-            fences.add(new LockFence(tokenColumn, connection, name, token));
+            fences.add(new LockFence(tokenColumn, connection, name, token, endsFrozenTransactions));
         }
         return fences;
     }

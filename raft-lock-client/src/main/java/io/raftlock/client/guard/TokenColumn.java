@@ -47,12 +47,7 @@ record TokenColumn(SqlName table, KeyColumns keyColumns, SqlName column) {
 
     private static OptionalLong select(PreparedStatement select, RowKey key) throws SQLException {
         key.bind(select, 1);
-        return tokenOf(select);
-    }
-
-    /** Runs a statement whose result is a token or no row. */
-    static OptionalLong tokenOf(PreparedStatement statement) throws SQLException {
-        try (ResultSet rows = statement.executeQuery()) {
+        try (ResultSet rows = select.executeQuery()) {
             return rows.next() ? OptionalLong.of(rows.getLong(1)) : OptionalLong.empty();
         }
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A guarded transaction's place among those of the same client and lock, which ask the cluster one
- * at a time. If they all queued there and the process froze, each would be granted the lock in
- * turn, and keep it for a whole time limit. Any thread may close it.
+ * The place of a guarded transaction with a time limit among those of the same client and lock,
+ * which ask the cluster one at a time. If they all queued there and the process froze, each would
+ * be granted the lock in turn, and keep it for a whole time limit. Any thread may close it.
  */
 final class Turn implements AutoCloseable {
     /** For each lock, completes when all of its turns so far are over. */

@@ -1,5 +1,8 @@
 package io.raftlock.client.guard;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.internal.hold.IssuedTokens;
+
 import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.InvocationHandler;
@@ -9,7 +12,8 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.regex.Pattern;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The view of a connection that the work of a guarded transaction gets. It cannot end the
@@ -17,17 +21,27 @@ import java.util.regex.Pattern;
  * transaction can go on only from a savepoint.
  */
 final class WorkConnection {
-    private static final Pattern ROLLBACK_TO_SAVEPOINT =
-            Pattern.compile("(?i)\\s*ROLLBACK\\s+(WORK\\s+|TRANSACTION\\s+)?TO\\s");
+    /** Lets a holder that can still do so end its overrunning batch itself. */
+    private static final Duration BATCH_MARGIN = Duration.ofSeconds(1);
 
     private final Connection target;
+    private final Product product;
+    private final SessionLimits limits;
+    private final LossAbort abort;
+    private final FencingToken token;
     private final Connection view;
     private volatile @Nullable SQLException failedStatement;
     private volatile @Nullable IllegalStateException refusedCall;
     private volatile boolean hasEnded;
+    private volatile boolean mayHaveCommitted;
 
-    WorkConnection(Connection target) {
+    WorkConnection(Connection target, LimitedTransaction transaction, FencingToken token)
+            throws SQLException {
         this.target = target;
+        this.product = Product.of(target);
+        this.limits = transaction.limits();
+        this.abort = transaction.lossAbort();
+        this.token = token;
         this.view = proxy(Connection.class, this::onConnection);
     }
 
@@ -44,6 +58,17 @@ final class WorkConnection {
         } finally {
             hasEnded = true;
         }
+    }
+
+    /** Whether the work has sent a statement that can commit by itself. */
+    boolean mayHaveCommitted() {
+        return mayHaveCommitted;
+    }
+
+    /** Whether a statement has failed in a way that can undo the whole transaction. */
+    boolean hasSeenRollback() {
+        SQLException failure = failedStatement;
+        return failure != null && SqlErrors.mayHaveRolledBack(failure);
     }
 
     private void requireNoFailure() throws SQLException {
@@ -101,15 +126,19 @@ final class WorkConnection {
         if (method.getName().equals("getConnection")) {
             return view;
         }
+        String sql = sqlOf(arguments, prepared);
+        if (method.getName().equals("addBatch")) {
+            noteEffectOf(sql);
+        }
         if (!method.getName().startsWith("execute")) {
             return invoke(statement, method, arguments);
         }
         requireRunning();
-        if (!ROLLBACK_TO_SAVEPOINT.matcher(sqlOf(arguments, prepared)).lookingAt()) {
+        if (!SqlText.isRollbackToSavepoint(sql)) {
             requireNoFailure();
         }
         try {
-            Object result = invoke(statement, method, arguments);
+            Object result = execute(statement, sql, method, arguments);
             failedStatement = null;
             return result;
         } catch (SQLException failure) {
@@ -118,6 +147,40 @@ final class WorkConnection {
                 failedStatement = failure;
             }
             throw failure;
+        }
+    }
+
+    private @Nullable Object execute(
+            Statement statement, String sql, Method method, Object[] arguments) throws Throwable {
+        // Before the check, so that an abort either sees the statement or prevents it.
+        abort.setRunning(statement);
+        try {
+            if (abort.hasAborted()) {
+                throw new SQLException(
+                        "the guarded transaction has ended, because its lock was lost",
+                        SqlErrors.CONNECTION_FAILURE);
+            }
+            noteEffectOf(sql);
+            boolean isLimited = method.getName().endsWith("Batch") && limitBatch();
+            Object result = invoke(statement, method, arguments);
+            if (isLimited) {
+                // After a failure, the rollback does this.
+                limits.endBatch();
+            }
+            return result;
+        } finally {
+            abort.setRunning(null);
+        }
+    }
+
+    private boolean limitBatch() throws SQLException {
+        Optional<Duration> left = IssuedTokens.timeLeft(token);
+        return left.isPresent() && limits.limitBatch(left.get().plus(BATCH_MARGIN));
+    }
+
+    private void noteEffectOf(String sql) {
+        if (!mayHaveCommitted && SqlText.mayCommit(product, sql)) {
+            mayHaveCommitted = true;
         }
     }
 

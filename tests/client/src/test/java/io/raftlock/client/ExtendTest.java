@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlock.client.internal.hold.IssuedTokens;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
@@ -140,6 +141,19 @@ class ExtendTest extends SimulatedClient {
         assertLost(extending, LossReason.NO_LONGER_HELD);
         assertThat(lost).containsExactly(LossReason.NO_LONGER_HELD);
         assertThat(grant.isHeld()).isFalse();
+    }
+
+    @Test
+    void aLossIsReportedIfTheAnswerIsHandledBeforeTheOverdueTimer() throws Exception {
+        LockGrant grant = grantFor(LONG);
+        CompletableFuture<LossReason> stop = new CompletableFuture<>();
+        IssuedTokens.find(grant.token()).orElseThrow().work().begin(stop::complete);
+        FutureTask<Void> extending = extend(grant, SHORT);
+        loop.advance(ROUND_TRIP.multipliedBy(3).dividedBy(4));
+        loop.pause(SHORT);
+        loop.advance(ROUND_TRIP);
+        assertLost(extending, LossReason.MAX_HOLD_REACHED);
+        assertThat(stop).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +100,6 @@ class FencingRecipesTest extends ThreadedClient {
             guard.run(
                     dataSource,
                     client.lock("accounts/A-7"),
-                    Duration.ofSeconds(10),
                     connection -> {
                         long balance = readBalance(connection, "A-7");
                         writeBalance(connection, "A-7", balance + amount);

@@ -39,19 +39,26 @@ final class CommitCheck implements TransactionExecutionListener {
     public void beforeCommit(TransactionExecution transaction) {
         // Releasing a savepoint commits nothing.
         if (transaction.isNewTransaction()) {
-            requireHeld();
-            for (PersistenceContexts contexts : LockedCall.runningContexts()) {
-                contexts.check();
-            }
             OpenTransaction open = OpenTransaction.active();
-            if (open != null) {
-                open.verify();
+            if (open == null) {
+                checkMethods();
+            } else {
+                open.checkBeforeCommit();
             }
             requireHeld();
             if (!transaction.isReadOnly()) {
                 Hold.running().forEach(Hold::committing);
             }
+            if (open != null) {
+                open.commitFollows();
+            }
         }
+    }
+
+    /** Throws if a locked method has lost its lock, or has changed an outdated entity. */
+    static void checkMethods() {
+        requireHeld();
+        LockedCall.runningContexts().forEach(PersistenceContexts::check);
     }
 
     private static void requireHeld() {
@@ -61,12 +68,12 @@ final class CommitCheck implements TransactionExecutionListener {
 
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-        OpenTransaction.forget(transaction);
+        OpenTransaction.forget(transaction, failure);
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-        OpenTransaction.forget(transaction);
+        OpenTransaction.forget(transaction, failure);
     }
 
     /** Adds the check to every transaction manager; Spring Boot would add it only to its own. */

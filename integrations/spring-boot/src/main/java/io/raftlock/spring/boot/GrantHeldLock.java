@@ -1,11 +1,14 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
 import io.raftlock.client.LockGrant;
+import io.raftlock.client.LossReason;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** A hold that no thread owns. Safe for use by several threads. */
 final class GrantHeldLock implements HeldLock {
@@ -44,6 +47,21 @@ final class GrantHeldLock implements HeldLock {
             // A hold that has ended cannot be extended: this sends nothing, and throws the reason.
             grant.extend(Duration.ofMillis(1));
         }
+    }
+
+    @Override
+    public CompletionStage<LossReason> lost() {
+        return grant.lost();
+    }
+
+    @Override
+    public CompletionStage<String> releaseRequested() {
+        return grant.releaseRequested();
+    }
+
+    @Override
+    public InterruptibleWork beginWork() {
+        return InterruptibleWork.under(grant);
     }
 
     @Override

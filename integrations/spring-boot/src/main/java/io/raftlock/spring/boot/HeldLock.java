@@ -1,10 +1,13 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
+import io.raftlock.client.LossReason;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What one call of a {@link Locked} method holds. If a thread owns it, only that thread may use it;
@@ -34,6 +37,15 @@ interface HeldLock {
      * @throws io.raftlock.client.LockLostException if it was lost
      */
     void requireHeld();
+
+    /** As {@link io.raftlock.client.LockGrant#lost}. */
+    CompletionStage<LossReason> lost();
+
+    /** As {@link io.raftlock.client.LockGrant#releaseRequested}. */
+    CompletionStage<String> releaseRequested();
+
+    /** Lets an operator who takes the lock interrupt this thread, until the result is closed. */
+    InterruptibleWork beginWork();
 
     /** Returns whether the thread held the lock already, so that the call's options are ignored. */
     default boolean isReentered() {

@@ -2,14 +2,23 @@ package io.raftlock.spring.boot;
 
 import jakarta.persistence.EntityManager;
 
+import org.hibernate.ConnectionReleaseMode;
+import org.hibernate.FlushMode;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.transaction.spi.TransactionStatus;
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import java.util.ArrayList;
 import java.util.List;
+
+import javax.sql.DataSource;
 
 /** The way from JPA to the classes that need Hibernate, and are loaded only if it is present. */
 final class HibernateSessions {
@@ -58,6 +67,43 @@ final class HibernateSessions {
 
     private static boolean manages(EntityManager context, Object entity) {
         return isSession(context) && of(context).getPersistenceContext().isEntryFor(entity);
+    }
+
+    /** Returns the manager's data source, if its session keeps its connection after a commit. */
+    static @Nullable DataSource sourceOfKeptConnection(PlatformTransactionManager manager) {
+        SessionImplementor session = sessionOf(manager);
+        return session != null
+                        && session.getJdbcCoordinator()
+                                        .getLogicalConnection()
+                                        .getConnectionHandlingMode()
+                                        .getReleaseMode()
+                                == ConnectionReleaseMode.ON_CLOSE
+                ? ((JpaTransactionManager) manager).getDataSource()
+                : null;
+    }
+
+    /** Flushes the manager's session, if it has one, and fails as the manager's commit would. */
+    static void flushAsCommitWould(PlatformTransactionManager manager) {
+        SessionImplementor session = sessionOf(manager);
+        if (session != null
+                && session.getHibernateFlushMode() != FlushMode.MANUAL
+                && canCommit(session)) {
+            try {
+                session.flush();
+            } catch (RuntimeException failure) {
+                throw DataAccessUtils.translateIfNecessary(
+                        failure, ((JpaTransactionManager) manager).getJpaDialect());
+            }
+        }
+    }
+
+    private static @Nullable SessionImplementor sessionOf(PlatformTransactionManager manager) {
+        return manager instanceof JpaTransactionManager jpa
+                        && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
+                                instanceof EntityManagerHolder holder
+                        && isSession(holder.getEntityManager())
+                ? of(holder.getEntityManager())
+                : null;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
 import io.raftlock.client.guard.LimitedTransaction;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ final class Hold {
     private final List<NestedAsyncCalls.Result<?>> queuedBehind = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable FencingToken token;
+
+    /** The connections of the last transaction in which this hold has called a guard. */
+    private @Nullable GuardedConnections guardedConnections;
+
     private boolean hasCommitted;
     private boolean hasReachedFence;
     private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
@@ -154,6 +159,36 @@ final class Hold {
             lock.extend(timeLimit);
         }
         hasReachedFence = true;
+    }
+
+    InterruptibleWork beginWork() {
+        return lock.beginWork();
+    }
+
+    void setGuardedConnections(GuardedConnections connections) {
+        guardedConnections = connections;
+    }
+
+    boolean isGuarded() {
+        return guardedConnections != null;
+    }
+
+    boolean hasBrokenConnection() {
+        return guardedConnections != null && guardedConnections.isBroken();
+    }
+
+    /**
+     * Throws in place of a method's failure, if its guarded transaction has committed too early.
+     */
+    void requireNoEarlyCommit(Throwable failure) {
+        if (guardedConnections != null) {
+            guardedConnections
+                    .earlyCommit(failure)
+                    .ifPresent(
+                            commit -> {
+                                throw commit;
+                            });
+        }
     }
 
     /** Notes that a transaction which may have written commits under this hold. */

@@ -30,7 +30,8 @@ import java.lang.annotation.Target;
  *
  * <p>The thread owns the lock, as with {@link io.raftlock.client.DistributedLock#lock}: it may call
  * other methods with the same lock. If the lock was lost before the method had ended, the call
- * throws {@link io.raftlock.client.LockLostException}.
+ * throws {@link io.raftlock.client.LockLostException}. If an operator takes the lock, the method is
+ * also interrupted. It can learn of any other loss through {@link LockedToken#lost}.
  *
  * <p>A method that returns a {@link java.util.concurrent.CompletableFuture} holds the lock until
  * the future completes. The call still blocks until the lock is acquired. No thread owns the lock

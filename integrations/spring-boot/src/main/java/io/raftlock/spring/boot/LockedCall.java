@@ -1,5 +1,7 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.InterruptibleWork;
+
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -23,6 +25,10 @@ final class LockedCall {
     private final @Nullable LockedCall outer = RUNNING.get();
     private final @Nullable OpenTransaction callersTransaction = activeTransaction();
     private @Nullable OpenTransaction ownTransaction;
+    private final Thread thread = Thread.currentThread();
+
+    /** Open from the start of the body until its transaction has ended. */
+    private @Nullable InterruptibleWork work;
 
     /**
      * Begins a call, before it waits for its lock.
@@ -88,7 +94,7 @@ final class LockedCall {
         try (LockedInterceptor.Scope leave = this::leave;
                 LockedInterceptor.Scope entities =
                         contexts == null ? () -> {} : contexts.enter(ownTransaction != null)) {
-            Object returned = invocation.proceed();
+            Object returned = proceedInterruptibly(invocation, transaction);
             if (result == ResultKind.ANY) {
                 ResultKind.requireFinished(invocation.getMethod(), returned);
             }
@@ -97,6 +103,42 @@ final class LockedCall {
                 ownTransaction = null;
             }
             return returned;
+        }
+    }
+
+    private @Nullable Object proceedInterruptibly(
+            MethodInvocation invocation, @Nullable OpenTransaction transaction) throws Throwable {
+        // Other advice may repeat the body, or move it to a thread that does not hold the lock.
+        if (thread != Thread.currentThread()) {
+            return invocation.proceed();
+        }
+        endWork();
+        InterruptibleWork body = Hold.innermost().beginWork();
+        work = body;
+        try {
+            return invocation.proceed();
+        } catch (Throwable failure) {
+            if (transaction != null) {
+                transaction.methodFailed(failure);
+            }
+            throw failure;
+        } finally {
+            body.finish();
+        }
+    }
+
+    /** Lets a lock that an operator has taken pass on. */
+    void endWork() {
+        if (work != null) {
+            work.close();
+            work = null;
+        }
+    }
+
+    /** Keeps the rest of a request from using a connection that was aborted. */
+    void dropConnections() {
+        if (contexts != null) {
+            contexts.releaseIdleConnections();
         }
     }
 

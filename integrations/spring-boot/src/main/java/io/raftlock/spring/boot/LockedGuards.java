@@ -26,6 +26,10 @@ import java.time.Duration;
  * They throw {@link CannotAcquireLockException} if the database reports a conflict with another
  * transaction, or a lock timeout: retry the transaction.
  *
+ * <p>From the first call on, the transaction ends as soon as the lock is lost. Unless the method
+ * has a {@code maxHold}, MySQL and MariaDB also end it once it has been {@linkplain
+ * TableGuard#endFrozenTransactions idle for 60 seconds}.
+ *
  * <p>If the transaction uses MyBatis, all methods first send its queued batches and clear its local
  * caches, so that the next query of a mapper goes to the database. Those that raise a fence then
  * bring the JPA entities that are older than the lock up to date.
@@ -34,7 +38,6 @@ public final class LockedGuards {
     private static final String POSTGRESQL_LOCK_TIMEOUT = "55P03";
     private static final String GENERAL_ERROR = "HY000";
     private static final int MYSQL_LOCK_TIMEOUT = 1205;
-    private static final int MYSQL_RECORD_HAS_CHANGED = 1020;
 
     private LockedGuards() {}
 
@@ -47,6 +50,7 @@ public final class LockedGuards {
         FencingToken token = exclusiveLock().token();
         raise(
                 jdbc,
+                guard.endsFrozenTransactions(),
                 connection -> {
                     guard.raiseFenceOrThrow(connection, token, key);
                     return true;
@@ -61,7 +65,10 @@ public final class LockedGuards {
      */
     public static boolean raiseFence(JdbcOperations jdbc, ColumnGuard guard, Object key) {
         FencingToken token = exclusiveLock().token();
-        return raise(jdbc, connection -> guard.raiseFence(connection, token, key));
+        return raise(
+                jdbc,
+                guard.endsFrozenTransactions(),
+                connection -> guard.raiseFence(connection, token, key));
     }
 
     /**
@@ -78,6 +85,7 @@ public final class LockedGuards {
         FencingToken token = exclusiveLock().token();
         execute(
                 jdbc,
+                guard.endsFrozenTransactions(),
                 connection -> {
                     guard.updateOrThrow(connection, token, key, assignments, values);
                     return true;
@@ -97,7 +105,9 @@ public final class LockedGuards {
             @Nullable Object... values) {
         FencingToken token = exclusiveLock().token();
         return execute(
-                jdbc, connection -> guard.update(connection, token, key, assignments, values));
+                jdbc,
+                guard.endsFrozenTransactions(),
+                connection -> guard.update(connection, token, key, assignments, values));
     }
 
     /**
@@ -111,19 +121,26 @@ public final class LockedGuards {
         FencingToken token = lock.token();
         raise(
                 jdbc,
+                guard.endsFrozenTransactions(),
                 connection -> {
                     FencingToken unused = guard.check(connection, lock.names(), token);
                     return true;
                 });
     }
 
-    private static boolean raise(JdbcOperations jdbc, ConnectionCallback<Boolean> guard) {
-        boolean hasPassed = execute(jdbc, guard);
+    private static boolean raise(
+            JdbcOperations jdbc,
+            boolean endsFrozenTransactions,
+            ConnectionCallback<Boolean> guard) {
+        boolean hasPassed = execute(jdbc, endsFrozenTransactions, guard);
         LockedCall.fenceRaised();
         return hasPassed;
     }
 
-    private static boolean execute(JdbcOperations jdbc, ConnectionCallback<Boolean> guard) {
+    private static boolean execute(
+            JdbcOperations jdbc,
+            boolean endsFrozenTransactions,
+            ConnectionCallback<Boolean> guard) {
         Hold hold = Hold.innermost();
         MyBatisSessions.flushBatches();
         MyBatisSessions.clearCaches();
@@ -132,7 +149,8 @@ public final class LockedGuards {
             Boolean hasPassed =
                     jdbc.execute(
                             (Connection connection) ->
-                                    TransactionConnections.guard(connection, hold, guard));
+                                    TransactionConnections.guard(
+                                            connection, hold, endsFrozenTransactions, guard));
             hold.waitedForFence(Duration.ofNanos(System.nanoTime() - start));
             return Boolean.TRUE.equals(hasPassed);
         } catch (UncategorizedSQLException failure) {
@@ -148,8 +166,7 @@ public final class LockedGuards {
     private static boolean isLockConflict(SQLException failure) {
         return POSTGRESQL_LOCK_TIMEOUT.equals(failure.getSQLState())
                 || (GENERAL_ERROR.equals(failure.getSQLState())
-                        && (failure.getErrorCode() == MYSQL_LOCK_TIMEOUT
-                                || failure.getErrorCode() == MYSQL_RECORD_HAS_CHANGED));
+                        && failure.getErrorCode() == MYSQL_LOCK_TIMEOUT);
     }
 
     private static HeldLock exclusiveLock() {

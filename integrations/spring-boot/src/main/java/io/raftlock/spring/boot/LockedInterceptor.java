@@ -1,7 +1,9 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.InterruptibleWork;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.protocol.OneLine;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -141,7 +143,7 @@ final class LockedInterceptor implements MethodInterceptor {
             throws Throwable {
         Object result;
         try {
-            result = enter(hold, invocation, body);
+            result = enter(hold, call, invocation, body);
         } catch (Throwable thrown) {
             try (Scope end = hold::release) {
                 throw thrown;
@@ -163,10 +165,11 @@ final class LockedInterceptor implements MethodInterceptor {
     private static void logHarmless(Throwable lost) {
         LOG.warn(
                 "a guarded transaction has committed, but its lock's release failed: {}",
-                lost.toString());
+                OneLine.of(lost.toString()));
     }
 
-    private @Nullable Object enter(Hold hold, MethodInvocation invocation, LockedToken.Body body)
+    private @Nullable Object enter(
+            Hold hold, LockedCall call, MethodInvocation invocation, LockedToken.Body body)
             throws Throwable {
         NestedAsyncCalls.requireNotRefused(invocation);
         // The call also counts as running while its future or its caller's transaction does.
@@ -177,13 +180,25 @@ final class LockedInterceptor implements MethodInterceptor {
         try {
             return hold.run(body);
         } catch (RuntimeException failure) {
+            hold.requireNoEarlyCommit(failure);
             throw explain(failure, hold);
+        } catch (Exception failure) {
+            hold.requireNoEarlyCommit(failure);
+            throw failure;
+        } finally {
+            call.endWork();
+            if (hold.hasBrokenConnection()) {
+                call.dropConnections();
+            }
         }
     }
 
-    /** The database disconnects a holder that idles past its time limit: that is a lost lock. */
+    /** A lost lock ends a guarded or limited transaction, and its connection with it. */
     private static RuntimeException explain(RuntimeException failure, Hold hold) {
-        if (hold.timeLimit() == null || hold.hasCommitted() || !isOfDatabase(failure)) {
+        if ((hold.timeLimit() == null && !hold.isGuarded())
+                || failure instanceof LockLostException
+                || hold.hasCommitted()
+                || !isOfDatabase(failure)) {
             return failure;
         }
         try {
@@ -206,8 +221,12 @@ final class LockedInterceptor implements MethodInterceptor {
             throws Throwable {
         CompletableFuture<Void> work = new CompletableFuture<>();
         hold.continuesWith(work);
+        // A forced release waits for the future too, but has no thread to interrupt.
+        InterruptibleWork pending = hold.beginWork();
+        pending.finish();
+        work.thenRun(pending::close);
         try {
-            Object returned = enter(hold, invocation, invocation::proceed);
+            Object returned = enter(hold, call, invocation, invocation::proceed);
             CompletionStage<?> task =
                     (CompletionStage<?>)
                             Objects.requireNonNull(

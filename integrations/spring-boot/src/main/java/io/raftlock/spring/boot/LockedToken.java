@@ -1,23 +1,50 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.LossReason;
 
 import org.jspecify.annotations.Nullable;
 
-/** The fencing token of the {@link Locked} method that is running on this thread. */
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The fencing token of the {@link Locked} method that is running on this thread, and what becomes
+ * of its lock. If locked methods are nested, all of this is about the innermost one.
+ */
 public final class LockedToken {
     private static final ThreadLocal<@Nullable HeldLock> CURRENT = new ThreadLocal<>();
 
     private LockedToken() {}
 
     /**
-     * Returns the token. If locked methods are nested, this is the token of the innermost one.
+     * Returns the token.
      *
      * @throws IllegalStateException if no such method is running on this thread
      * @throws io.raftlock.client.LockLostException if the lock has been lost
      */
     public static FencingToken current() {
         return currentLock().token();
+    }
+
+    /**
+     * Returns a stage that completes when the lock is lost, as {@link
+     * io.raftlock.client.LockGrant#lost} does. Any thread may use the stage.
+     *
+     * @throws IllegalStateException if no such method is running on this thread
+     */
+    public static CompletionStage<LossReason> lost() {
+        return currentLock().lost();
+    }
+
+    /**
+     * Returns a stage that completes with the operator's reason when the lock's release is
+     * requested, as {@link io.raftlock.client.LockGrant#releaseRequested} does. Any thread may use
+     * the stage.
+     *
+     * @throws IllegalStateException if no such method is running on this thread
+     */
+    public static CompletionStage<String> releaseRequested() {
+        return currentLock().releaseRequested();
     }
 
     static HeldLock currentLock() {

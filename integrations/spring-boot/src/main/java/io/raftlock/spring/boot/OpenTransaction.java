@@ -1,10 +1,9 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.InterruptibleWork;
 import io.raftlock.client.guard.LimitedTransaction;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -17,15 +16,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A transaction of this thread, from its start until Spring has run its last callback. It records
  * what Spring does not tell: whether the database has ended it, and which guards it has passed.
  */
 final class OpenTransaction implements TransactionSynchronization {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenTransaction.class);
     private static final ThreadLocal<@Nullable OpenTransaction> INNERMOST = new ThreadLocal<>();
 
     final PlatformTransactionManager manager;
@@ -38,20 +37,21 @@ final class OpenTransaction implements TransactionSynchronization {
     private final boolean beganUnderLock = !Hold.running().isEmpty();
     private final List<TransactionExecution> savepoints = new ArrayList<>();
     private final List<Hold> guarded = new ArrayList<>();
-    private final IdentityHashMap<Connection, Limits> connections = new IdentityHashMap<>(1);
+    private final GuardedConnections connections;
+    private InterruptibleWork.@Nullable Shield shield;
+
+    /** What a locked method has thrown in this transaction. */
+    private @Nullable Throwable methodFailure;
+
+    /** The result of the checks before the commit, if they had to run early. */
+    private @Nullable Runnable earlyVerdict;
+
     private boolean isSuspended;
+    private boolean isCommitWanted;
+    private boolean isCommitSent;
     private boolean hasEnded;
     private boolean isCommitted;
     private boolean isRolledBack;
-
-    private static final class Limits {
-        final LimitedTransaction transaction;
-        @Nullable Duration time;
-
-        Limits(Connection connection) throws SQLException {
-            transaction = new LimitedTransaction(connection);
-        }
-    }
 
     private OpenTransaction(
             PlatformTransactionManager manager,
@@ -60,6 +60,7 @@ final class OpenTransaction implements TransactionSynchronization {
         this.manager = manager;
         this.managers = managers;
         this.execution = execution;
+        this.connections = new GuardedConnections(manager);
     }
 
     /** Records that the manager has begun a transaction, or set a savepoint for a nested one. */
@@ -80,15 +81,31 @@ final class OpenTransaction implements TransactionSynchronization {
         }
     }
 
-    /** Forgets a transaction whose callbacks have run. */
+    /**
+     * Forgets a transaction whose callbacks have run.
+     *
+     * @param failure what its commit or rollback has thrown
+     * @throws RuntimeException in place of that failure, if it only follows from a lost lock or the
+     *     idle limit
+     */
     @SuppressWarnings("ReferenceEquality") // a manager passes the same object to all callbacks
-    static void forget(TransactionExecution execution) {
+    static void forget(TransactionExecution execution, @Nullable Throwable failure) {
         OpenTransaction current = innermost();
-        if (current != null && current.execution == execution) {
-            if (current.outer == null) {
-                INNERMOST.remove();
-            } else {
-                INNERMOST.set(current.outer);
+        if (current == null || current.execution != execution) {
+            return;
+        }
+        if (current.outer == null) {
+            INNERMOST.remove();
+        } else {
+            INNERMOST.set(current.outer);
+        }
+        current.connections.finish(/* hasFailed= */ failure != null);
+        if (failure != null && !current.isCommitSent) {
+            Optional<RuntimeException> reason =
+                    current.connections.explainDisconnect(
+                            Objects.requireNonNullElse(current.methodFailure, failure));
+            if (reason.isPresent()) {
+                throw reason.get();
             }
         }
     }
@@ -114,6 +131,10 @@ final class OpenTransaction implements TransactionSynchronization {
         return found != null && found.hasEnded ? found : null;
     }
 
+    boolean isCommitSent() {
+        return isCommitSent;
+    }
+
     boolean isCommitted() {
         return isCommitted;
     }
@@ -129,54 +150,57 @@ final class OpenTransaction implements TransactionSynchronization {
     void limit(Connection connection) throws SQLException {
         Duration time = Hold.shortestTimeLimit();
         // A read-only transaction blocks nobody, and may be on a standby, which has no ids for it.
-        if (time == null || execution.isReadOnly() || connection.getAutoCommit()) {
-            return;
+        if (time != null && !execution.isReadOnly() && !connection.getAutoCommit()) {
+            connections.of(connection).limit(time);
         }
-        Limits limits = limitsOf(connection);
-        if (limits.time == null || time.compareTo(limits.time) < 0) {
-            // Or the earlier limits would be taken for the connection's own settings.
-            limits.transaction.close();
-            limits.transaction.limit(time);
-            limits.time = time;
-        }
+    }
+
+    /** Prepares a connection that is not in auto-commit mode for a guard. */
+    LimitedTransaction beforeGuard(Connection connection, Hold hold) throws SQLException {
+        limit(connection);
+        hold.setGuardedConnections(connections);
+        return connections.of(connection);
     }
 
     /**
      * Records that the hold has raised a fence. That does not count if a savepoint could undo it,
      * which the starter knows only of transactions that began under a lock.
      */
-    void passedGuard(Connection connection, Hold hold) throws SQLException {
-        if (beganUnderLock
-                && savepoints.stream().allMatch(TransactionExecution::isCompleted)
-                && !connection.getAutoCommit()) {
-            limitsOf(connection).transaction.mark();
+    void passedGuard(LimitedTransaction transaction, Hold hold) throws SQLException {
+        if (beganUnderLock && savepoints.stream().allMatch(TransactionExecution::isCompleted)) {
+            transaction.mark();
             if (!guarded.contains(hold)) {
                 guarded.add(hold);
             }
         }
     }
 
-    private Limits limitsOf(Connection connection) throws SQLException {
-        Limits limits = connections.get(connection);
-        if (limits == null) {
-            limits = new Limits(connection);
-            connections.put(connection, limits);
-        }
-        return limits;
+    void methodFailed(Throwable failure) {
+        methodFailure = failure;
     }
 
-    /** Throws if a commit would not store the work that followed the guard, or not only that. */
-    void verify() {
-        try {
-            for (Limits limits : connections.values()) {
-                limits.transaction.verify();
-            }
-        } catch (SQLException failure) {
-            // After a TransactionException, Spring would not roll back.
-            throw new DataAccessResourceFailureException(
-                    "the transaction of a @Locked method cannot commit, because the database has ended it: do not ignore SQL errors in it",
-                    failure);
+    /** Throws unless this may commit. */
+    void checkBeforeCommit() {
+        if (earlyVerdict == null) {
+            checkMethods();
+            connections.verify();
+        } else {
+            earlyVerdict.run();
         }
+    }
+
+    private void checkMethods() {
+        try {
+            CommitCheck.checkMethods();
+        } catch (RuntimeException refusal) {
+            connections.beforeRollback();
+            throw refusal;
+        }
+    }
+
+    /** Records that the commit follows, so that a failure may hide it. */
+    void commitFollows() {
+        isCommitSent = true;
     }
 
     /** Returns whether this has committed behind a fence of the hold's lock. */
@@ -203,6 +227,55 @@ final class OpenTransaction implements TransactionSynchronization {
     }
 
     @Override
+    public void beforeCommit(boolean readOnly) {
+        isCommitWanted = true;
+    }
+
+    /** The last callback that precedes every commit and every rollback. */
+    @Override
+    public void beforeCompletion() {
+        shield = InterruptibleWork.shield();
+        connections.disarm();
+        if (!isCommitWanted) {
+            connections.beforeRollback();
+        }
+        if (connections.mayBeReturnedAtCommit()) {
+            earlyVerdict = checkAndRestore();
+        }
+    }
+
+    /**
+     * Restores the limits of connections that may return to their pool with the commit. Whatever
+     * else needs the database comes first, while the limits still apply. Spring would only log an
+     * exception here, so the result throws it.
+     */
+    private Runnable checkAndRestore() {
+        RuntimeException refusal = null;
+        try {
+            if (isCommitWanted) {
+                checkMethods();
+                TransactionConnections.flush(manager);
+                connections.verify();
+            }
+        } catch (RuntimeException failure) {
+            refusal = failure;
+        }
+        Exception broken = connections.restore(/* areKept= */ false);
+        if (refusal == null && broken != null) {
+            refusal =
+                    new DataAccessResourceFailureException(
+                            "the transaction of a @Locked method cannot commit, because its connection has failed",
+                            broken);
+        }
+        RuntimeException verdict = refusal;
+        return () -> {
+            if (verdict != null) {
+                throw verdict;
+            }
+        };
+    }
+
+    @Override
     public void afterCommit() {
         isCommitted = true;
         end();
@@ -212,19 +285,16 @@ final class OpenTransaction implements TransactionSynchronization {
     public void afterCompletion(int status) {
         isRolledBack = status == STATUS_ROLLED_BACK;
         end();
+        if (shield != null) {
+            shield.close();
+        }
     }
 
     private void end() {
-        hasEnded = true;
-        for (Limits limits : connections.values()) {
-            try {
-                limits.transaction.close();
-            } catch (SQLException | RuntimeException failure) {
-                LOG.warn(
-                        "closed a connection whose limits could not be restored: {}",
-                        failure.toString());
-            }
+        if (!hasEnded) {
+            hasEnded = true;
+            connections.disarm();
+            connections.restore(/* areKept= */ true);
         }
-        connections.clear();
     }
 }

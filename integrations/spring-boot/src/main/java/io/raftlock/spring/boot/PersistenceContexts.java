@@ -51,6 +51,13 @@ final class PersistenceContexts {
     PersistenceContexts(MethodInvocation invocation, boolean isStrict) {
         this.invocation = invocation;
         this.isStrict = isStrict;
+        releaseIdleConnections();
+    }
+
+    /**
+     * Returns the connections of the caller's contexts to the pool, unless it has a transaction.
+     */
+    void releaseIdleConnections() {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionSynchronizationManager.isActualTransactionActive()
                 && OpenTransaction.ended() == null) {

@@ -85,7 +85,9 @@ final class ReleaseAfterTransaction implements TransactionSynchronization {
         try {
             hold.releaseForTransaction();
         } catch (LockLostException lost) {
-            if (status != STATUS_ROLLED_BACK) {
+            OpenTransaction ended = OpenTransaction.ended();
+            // The rollback of an aborted connection fails, which Spring takes for unknown.
+            if (status != STATUS_ROLLED_BACK && (ended == null || ended.isCommitSent())) {
                 throw lost;
             }
         }

@@ -2,10 +2,13 @@ package io.raftlock.spring.boot;
 
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
+import io.raftlock.client.LossReason;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** One reentrant hold of a lock that the current thread owns. */
 final class ThreadHeldLock implements HeldLock {
@@ -45,6 +48,21 @@ final class ThreadHeldLock implements HeldLock {
     @Override
     public boolean isReentered() {
         return lock.holdCount() > 1;
+    }
+
+    @Override
+    public CompletionStage<LossReason> lost() {
+        return lock.lost();
+    }
+
+    @Override
+    public CompletionStage<String> releaseRequested() {
+        return lock.releaseRequested();
+    }
+
+    @Override
+    public InterruptibleWork beginWork() {
+        return InterruptibleWork.under(lock);
     }
 
     @Override

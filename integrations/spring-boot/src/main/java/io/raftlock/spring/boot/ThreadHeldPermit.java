@@ -1,12 +1,15 @@
 package io.raftlock.spring.boot;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.InterruptibleWork;
+import io.raftlock.client.LossReason;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** A permit that counts as the current thread's, so that the thread never waits for itself. */
 final class ThreadHeldPermit implements HeldLock {
@@ -51,6 +54,21 @@ final class ThreadHeldPermit implements HeldLock {
     @Override
     public void requireHeld() {
         permit.requireHeld();
+    }
+
+    @Override
+    public CompletionStage<LossReason> lost() {
+        return permit.lost();
+    }
+
+    @Override
+    public CompletionStage<String> releaseRequested() {
+        return permit.releaseRequested();
+    }
+
+    @Override
+    public InterruptibleWork beginWork() {
+        return permit.beginWork();
     }
 
     @Override

@@ -1,13 +1,20 @@
 package io.raftlock.spring.boot;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.guard.LimitedTransaction;
+
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+
+import javax.sql.DataSource;
 
 /** The JDBC connections of the current transaction. Loaded only if spring-jdbc is present. */
 final class TransactionConnections {
@@ -32,20 +39,53 @@ final class TransactionConnections {
         }
     }
 
-    /** Runs a guard, which returns whether it has found its row, within the time limit. */
-    static boolean guard(Connection connection, Hold hold, ConnectionCallback<Boolean> guard)
+    /** Runs a guard, which returns whether it has found its row, within the hold's limits. */
+    static boolean guard(
+            Connection connection,
+            Hold hold,
+            boolean endsFrozenTransactions,
+            ConnectionCallback<Boolean> guard)
             throws SQLException {
-        OpenTransaction transaction = OpenTransaction.active();
-        if (transaction == null) {
+        OpenTransaction open = OpenTransaction.active();
+        if (open == null || connection.getAutoCommit()) {
             return Boolean.TRUE.equals(guard.doInConnection(connection));
         }
+        FencingToken token = LockedToken.current();
         // A JdbcTemplate makes a new proxy for each call.
-        Connection target = DataSourceUtils.getTargetConnection(connection);
-        transaction.limit(target);
-        boolean hasPassed = Boolean.TRUE.equals(guard.doInConnection(connection));
+        LimitedTransaction transaction =
+                open.beforeGuard(DataSourceUtils.getTargetConnection(connection), hold);
+        transaction.abortOnLoss(token);
+        if (endsFrozenTransactions) {
+            transaction.limitIdleTime(token);
+        }
+        boolean hasPassed =
+                transaction.awaitFence(
+                        same -> Boolean.TRUE.equals(guard.doInConnection(connection)));
         if (hasPassed) {
-            transaction.passedGuard(target, hold);
+            open.passedGuard(transaction, hold);
         }
         return hasPassed;
+    }
+
+    /** Returns whether the manager keeps the connection until the transaction's last callback. */
+    @SuppressWarnings("ReferenceEquality") // a pool's proxies may equal their targets
+    static boolean isKeptAfterCommit(PlatformTransactionManager manager, Connection connection) {
+        DataSource source = null;
+        if (manager instanceof DataSourceTransactionManager jdbc) {
+            source = jdbc.getDataSource();
+        } else if (LockedInterceptor.HAS_JPA && PersistenceContexts.HAS_HIBERNATE) {
+            source = HibernateSessions.sourceOfKeptConnection(manager);
+        }
+        return source != null
+                && TransactionSynchronizationManager.getResource(source)
+                        instanceof ConnectionHolder holder
+                && DataSourceUtils.getTargetConnection(holder.getConnection()) == connection;
+    }
+
+    /** Sends the changes that the manager would send with its commit. */
+    static void flush(PlatformTransactionManager manager) {
+        if (LockedInterceptor.HAS_JPA && PersistenceContexts.HAS_HIBERNATE) {
+            HibernateSessions.flushAsCommitWould(manager);
+        }
     }
 }

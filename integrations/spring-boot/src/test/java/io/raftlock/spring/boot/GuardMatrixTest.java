@@ -179,10 +179,16 @@ class GuardMatrixTest {
         JdbcTemplate jdbc = open(server, key);
         Runnable guard = () -> LockedGuards.raiseFenceOrThrow(jdbc, key.guard(), key.value());
 
-        CompletableFuture<Void> first = overtake(server, access, key, guard);
+        boolean isFirstEnded = server == DatabaseServer.POSTGRESQL;
 
-        assertThat(first).succeedsWithin(BOUND);
-        assertThat(balance(jdbc, key)).isEqualTo(157);
+        CompletableFuture<Void> first = overtake(server, access, key, guard, isFirstEnded);
+
+        if (isFirstEnded) {
+            assertThat(first).failsWithin(BOUND);
+        } else {
+            assertThat(first).succeedsWithin(BOUND);
+        }
+        assertThat(balance(jdbc, key)).isEqualTo(isFirstEnded ? 107 : 157);
     }
 
     @ParameterizedTest
@@ -191,7 +197,7 @@ class GuardMatrixTest {
             DatabaseServer server, Access access, AccountKey key) {
         JdbcTemplate jdbc = open(server, key);
 
-        CompletableFuture<Void> first = overtake(server, access, key, () -> {});
+        CompletableFuture<Void> first = overtake(server, access, key, () -> {}, false);
 
         assertThatThrownBy(first::get).hasCauseInstanceOf(LockLostException.class);
         assertThat(balance(jdbc, key)).isIn(107L, 150L);
@@ -265,7 +271,11 @@ class GuardMatrixTest {
 
     /** Commits a deposit of 50, whose holder is paused past its lease, and one of 7 meanwhile. */
     private static CompletableFuture<Void> overtake(
-            DatabaseServer server, Access access, AccountKey key, Runnable guard) {
+            DatabaseServer server,
+            Access access,
+            AccountKey key,
+            Runnable guard,
+            boolean isFirstEnded) {
         Bank bank = bank(server);
         Schema schema = application(server).getBean(Schema.class);
         CompletableFuture<Void> paused = new CompletableFuture<>();
@@ -289,7 +299,7 @@ class GuardMatrixTest {
             Await.until(
                     "the second holder has ended, or has reached its first update",
                     BOUND,
-                    () -> second.isDone() || schema.isAnyoneUpdating());
+                    () -> second.isDone() || (!isFirstEnded && schema.isAnyoneUpdating()));
         } finally {
             resumed.complete(null);
         }

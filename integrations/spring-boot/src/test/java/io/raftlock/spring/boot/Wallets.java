@@ -35,6 +35,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -65,6 +66,8 @@ import javax.sql.DataSource;
 final class Wallets {
     static final ColumnGuard ROW = new ColumnGuard("wallet", "id", "fence");
     static final TableGuard TABLE = new TableGuard();
+
+    static final String CONNECTION_HANDLING = "hibernate.connection.handling_mode";
 
     private static final Map<DatabaseServer, Wallets> STARTED = new EnumMap<>(DatabaseServer.class);
 
@@ -182,6 +185,11 @@ final class Wallets {
             body.run();
         }
 
+        @Locked("wallets")
+        public CompletableFuture<Void> runUntil(CompletableFuture<Void> work) {
+            return work;
+        }
+
         @Locked("wallets/other")
         @Transactional
         public void runUnderOtherLock(Runnable body) {
@@ -214,8 +222,14 @@ final class Wallets {
         }
 
         @Bean
-        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource pool) {
-            return factoryOf(pool, "create");
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(
+                DataSource pool, Environment environment) {
+            LocalContainerEntityManagerFactoryBean factory = factoryOf(pool, "create");
+            String handling = environment.getProperty(CONNECTION_HANDLING);
+            if (handling != null) {
+                factory.getJpaPropertyMap().put(CONNECTION_HANDLING, handling);
+            }
+            return factory;
         }
 
         @Bean
@@ -247,9 +261,9 @@ final class Wallets {
         return factory;
     }
 
-    private Wallets(DatabaseServer server) {
+    Wallets(DatabaseServer server, List<String> properties) {
         Schema schema = server.createSchema();
-        TestPropertyValues.of(TestNode.property(), "raft-lock.locked.max-wait=2m").applyTo(context);
+        TestPropertyValues.of(properties).and("raft-lock.locked.max-wait=2m").applyTo(context);
         context.registerBean(Schema.class, () -> schema);
         context.register(Application.class);
         context.refresh();
@@ -269,10 +283,15 @@ final class Wallets {
 
     /** Returns the application, with the empty wallets 1 to 4, and two baskets. */
     static Wallets on(DatabaseServer server) {
-        Wallets wallets = STARTED.computeIfAbsent(server, Wallets::new);
-        wallets.inTransaction(
+        return STARTED.computeIfAbsent(
+                        server, key -> new Wallets(key, List.of(TestNode.property())))
+                .reset();
+    }
+
+    Wallets reset() {
+        inTransaction(
                 () ->
-                        wallets.jdbc.batchUpdate(
+                        jdbc.batchUpdate(
                                 "DELETE FROM item",
                                 "DELETE FROM basket_tags",
                                 "DELETE FROM basket",
@@ -281,7 +300,7 @@ final class Wallets {
                                 "INSERT INTO wallet (id, balance) VALUES (1, 0), (2, 0), (3, 0), (4, 0)",
                                 "INSERT INTO basket (id, version, total) VALUES (1, 0, 0), (2, 0, 0)",
                                 "INSERT INTO item (id, amount, basket_id) VALUES (1, 0, 1), (2, 0, 1)"));
-        return wallets;
+        return this;
     }
 
     static void stopAll() {

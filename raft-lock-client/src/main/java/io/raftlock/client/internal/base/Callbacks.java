@@ -59,6 +59,14 @@ public final class Callbacks {
     }
 
     /**
+     * Returns threads for the client's own tasks that may block. These must not depend on the
+     * user's executor, which the work that they stop may be occupying.
+     */
+    public Executor ownThreads() {
+        return eventThreads;
+    }
+
+    /**
      * Defers dispatch until the loop has read all input. Responses arrive in batches, and
      * dispatching their callbacks one by one would wake a thread for each.
      */

@@ -7,12 +7,12 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.base.Revocable;
 import io.raftlock.client.internal.base.ThreadBound;
 import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.hold.Holder;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The {@link LockGrant} through which an application uses a hold. */
-public final class HeldGrant implements LockGrant, ThreadBound {
+public final class HeldGrant implements LockGrant, Revocable, ThreadBound {
     private static final ClientLog LOG = new ClientLog(HeldGrant.class);
 
     /** Preallocated, so that a release does not fail for lack of memory before it has begun. */
@@ -56,7 +56,7 @@ public final class HeldGrant implements LockGrant, ThreadBound {
 
     @Override
     public FencingToken token() {
-        return hold.token();
+        return hold.issueToken();
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class HeldGrant implements LockGrant, ThreadBound {
     private void warnUnconfirmed() {
         LOG.warn(
                 "the cluster has not confirmed the release of the lock \"{}\"; it is freed at the latest when the session ends",
-                OneLine.of(lockName()));
+                lockName());
     }
 
     /**
@@ -182,13 +182,18 @@ public final class HeldGrant implements LockGrant, ThreadBound {
     }
 
     @Override
+    public Runnable beginWork(Runnable stop) {
+        return hold.work().beginInterruptible(stop);
+    }
+
+    @Override
     public void setWorker(@Nullable Thread thread) {
         holder.setWorker(thread);
     }
 
     @Override
     public String toString() {
-        return "LockGrant[%s, token %d, %s]"
+        return "LockGrant[%s, token %s, %s]"
                 .formatted(lockName(), token().value(), isHeld() ? "held" : "over");
     }
 }

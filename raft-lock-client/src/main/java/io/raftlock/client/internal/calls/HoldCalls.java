@@ -44,7 +44,7 @@ public final class HoldCalls {
      * Returns {@link Hold#lost}, and watches the hold so that a loss is reported even if the loop
      * stalls.
      */
-    CompletionStage<LossReason> lost(Hold hold) {
+    public CompletionStage<LossReason> lost(Hold hold) {
         watchedHolds.add(hold);
         return hold.lost();
     }

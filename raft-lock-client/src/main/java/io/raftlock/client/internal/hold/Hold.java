@@ -12,7 +12,6 @@ import io.raftlock.client.internal.bridge.Errors;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
-import io.raftlock.protocol.OneLine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +61,7 @@ public final class Hold {
     private final AtomicReference<State> state;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
     private final CompletableFuture<String> releaseRequested = new CompletableFuture<>();
+    private final HoldWork work = new HoldWork();
     private Loop.Timer deadlineTimer = Loop.Timer.NONE;
 
     /**
@@ -69,6 +69,15 @@ public final class Hold {
      * loop.
      */
     private volatile @Nullable Long forcedEndNanos;
+
+    /** Whether an operator has told the holder to stop at once. Owned by the loop. */
+    private boolean mustStopAtOnce;
+
+    /** Whether {@link IssuedTokens} has this hold. */
+    private volatile boolean isListed;
+
+    /** Whether the hold has ever had a deadline. */
+    private volatile boolean wasLimited;
 
     private volatile Runnable revocationWatcher = () -> {};
 
@@ -133,7 +142,7 @@ public final class Hold {
                         deadlineNanos == null
                                 ? UNLIMITED
                                 : new State.Held(deadlineNanos, LossReason.MAX_HOLD_REACHED));
-        listIfLimited();
+        this.wasLimited = deadlineNanos != null;
     }
 
     /** Creates a hold for one use of a cached lock. */
@@ -240,6 +249,26 @@ public final class Hold {
                             .formatted(label()));
         }
         return token;
+    }
+
+    /** Returns the {@linkplain #token token} to the owner, who may pass it to a guard. */
+    public FencingToken issueToken() {
+        FencingToken issued = token();
+        if (!isListed && !wasReleased()) {
+            IssuedTokens.add(issued, this);
+            isListed = true;
+        }
+        return issued;
+    }
+
+    /** Returns the work that a loss of this hold stops. */
+    public HoldWork work() {
+        return work;
+    }
+
+    /** Whether nobody else can hold the lock at the same time. */
+    public boolean isExclusive() {
+        return mode().permits() >= mode().limit();
     }
 
     /** Returns the source of this hold, whose lease the hold depends on. */
@@ -431,20 +460,29 @@ public final class Hold {
             LOG.warn(
                     "an operator is force-releasing the lock \"{}\"{}; release it within {} ms, or"
                             + " it will be lost",
-                    OneLine.of(label()),
-                    reason.isEmpty() ? "" : " (" + OneLine.of(reason) + ")",
+                    label(),
+                    reason.isEmpty() ? "" : " (" + reason + ")",
                     TimeUnit.NANOSECONDS.toMillis(Math.max(0, endNanos - loop.nanoTime())));
             callbacks.run(() -> releaseRequested.complete(reason));
         }
+    }
+
+    /** Records that a forced release gives the holder no time to finish. Loop thread. */
+    public void stopAtOnce() {
+        mustStopAtOnce = true;
+    }
+
+    public boolean mustStopAtOnce() {
+        return mustStopAtOnce;
     }
 
     /** Ends the hold at its owner's request. Returns false if it was already lost or released. */
     public boolean startRelease() {
         while (isHeld()) {
             State previousState = currentState();
-            if (previousState instanceof State.Held held && end(previousState, RELEASED)) {
-                if (held.deadlineNanos != null && token != null) {
-                    LimitedHolds.remove(token);
+            if (previousState instanceof State.Held && end(previousState, RELEASED)) {
+                if (isListed && token != null) {
+                    IssuedTokens.remove(token);
                 }
                 return true;
             }
@@ -465,8 +503,9 @@ public final class Hold {
         }
     }
 
-    /** Completes {@link #lost}. */
+    /** Stops the hold's {@link #work}, and completes {@link #lost}. */
     public void reportLoss(LossReason reason, Callbacks callbacks) {
+        work.stop(reason, callbacks.ownThreads());
         callbacks.run(() -> lost.complete(reason));
     }
 
@@ -541,20 +580,14 @@ public final class Hold {
         return currentState() instanceof State.Held held ? held.deadlineNanos : null;
     }
 
-    /** Returns the time until the deadline, zero if the hold has ended, or null if it has none. */
+    /** Returns the time until the deadline, zero if the hold has ended, or null if it had none. */
     @Nullable Duration timeToDeadline() {
         if (!(currentState() instanceof State.Held held)) {
-            return Duration.ZERO;
+            return wasLimited ? Duration.ZERO : null;
         }
         return held.deadlineNanos == null
                 ? null
                 : Duration.ofNanos(Math.max(0, held.deadlineNanos - loop.nanoTime()));
-    }
-
-    private void listIfLimited() {
-        if (token != null && deadlineNanos() != null) {
-            LimitedHolds.add(token, this);
-        }
     }
 
     /** Sets the deadline. Returns false if the hold has ended. Loop thread. */
@@ -565,7 +598,7 @@ public final class Hold {
                 current instanceof State.Held
                         && state.compareAndSet(current, heldUntil(deadlineNanos));
         if (isUpdated) {
-            listIfLimited();
+            wasLimited = true;
             startTimer();
         }
         return isUpdated;

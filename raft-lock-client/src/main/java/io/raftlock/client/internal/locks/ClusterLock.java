@@ -5,9 +5,11 @@ import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
+import io.raftlock.client.LossReason;
 import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.client.internal.base.Durations;
 import io.raftlock.client.internal.base.LockKey;
+import io.raftlock.client.internal.base.Revocable;
 import io.raftlock.client.internal.bridge.ApiAccess;
 import io.raftlock.client.internal.bridge.ClientMetrics.Outcome;
 import io.raftlock.client.internal.bridge.ClientTracing;
@@ -35,7 +37,7 @@ import java.util.function.UnaryOperator;
  * A handle to a lock in the cluster. It is stateless, so all of a client's handles with the same
  * key are the same lock.
  */
-final class ClusterLock implements DistributedLock {
+final class ClusterLock implements DistributedLock, Revocable {
     private final LockKey key;
     private final Calls calls;
     private final ThreadLocal<ThreadOwner> threadOwners;
@@ -114,7 +116,32 @@ final class ClusterLock implements DistributedLock {
 
     @Override
     public FencingToken fencingToken() {
-        return withThreadOwner(owner -> owner.requireHold(key)).token();
+        return withThreadOwner(owner -> owner.requireHold(key)).issueToken();
+    }
+
+    @Override
+    public CompletionStage<LossReason> lost() {
+        try {
+            return calls.holds().lost(withThreadOwner(owner -> owner.latestHold(key)));
+        } catch (LockLostException reported) {
+            return CompletableFuture.completedStage(reported.reason());
+        }
+    }
+
+    @Override
+    public CompletionStage<String> releaseRequested() {
+        try {
+            return withThreadOwner(owner -> owner.latestHold(key)).releaseRequested();
+        } catch (LockLostException reported) {
+            return reported.reason() == LossReason.FORCED
+                    ? CompletableFuture.completedStage("")
+                    : new CompletableFuture<String>().minimalCompletionStage();
+        }
+    }
+
+    @Override
+    public Runnable beginWork(Runnable stop) {
+        return withThreadOwner(owner -> owner.latestHold(key)).work().beginInterruptible(stop);
     }
 
     @Override

@@ -186,13 +186,19 @@ final class ThreadOwner {
      * @throws LockLostException if it was lost
      */
     Hold requireHold(LockKey lock) {
+        Hold hold = latestHold(lock);
+        LossReason loss = hold.lossReason();
+        if (loss != null) {
+            throw hold.lostException(loss);
+        }
+        return hold;
+    }
+
+    /** As {@link #requireHold}, but returns a lost hold until its loss has been reported. */
+    Hold latestHold(LockKey lock) {
         ReentrantHold entry = holds.get(lock);
         if (entry == null) {
             throw notHeld(lock, owedUnlocks.reason(lock));
-        }
-        LossReason loss = entry.hold.lossReason();
-        if (loss != null) {
-            throw entry.hold.lostException(loss);
         }
         return entry.hold;
     }

@@ -96,7 +96,10 @@ final class SessionAnswers {
     private void failExtension(ExtendCall extend) {
         LossReason lossReason = extend.hold().lossReason();
         extend.lost(lossReason == null ? LossReason.NO_LONGER_HELD : lossReason);
-        if (lossReason != null) {
+        // A hold that an operator has taken is released once its work has stopped.
+        if (lossReason != null && !extend.hold().mustStopAtOnce()) {
+            // The release cancels the timer that would report the loss.
+            holds.lapse(extend.hold(), lossReason);
             session.releaseUnawaited(extend.hold());
         }
     }

@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -176,10 +178,11 @@ final class SessionHolds {
                     recall.reason(),
                     callbacks);
         }
-        if (recall.graceMillis() == Response.Recall.AT_ONCE && hold.cached() == null) {
+        if (recall.graceMillis() == Response.Recall.AT_ONCE && !hold.mustStopAtOnce()) {
             // The cluster may be waiting for a whole TTL, unless it learns that the holder has
-            // heard.
-            releaseAfterStopTime(hold);
+            // stopped.
+            hold.stopAtOnce();
+            afterStopTime(() -> releaseAfterWork(hold));
         }
     }
 
@@ -189,16 +192,43 @@ final class SessionHolds {
      */
     void onRevocationGraceEnded(Hold hold) {
         CachedLock cached = hold.cached();
-        if (cached != null) {
-            releaseAfterStopTime(cached.granted());
+        if (cached != null && !hold.mustStopAtOnce()) {
+            afterStopTime(() -> session.releaseUnawaited(cached.granted()));
         }
     }
 
-    private void releaseAfterStopTime(Hold hold) {
+    private void afterStopTime(Runnable task) {
         Loop.Timer _ =
                 loop.schedule(
-                        () -> session.releaseUnawaited(hold),
-                        TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
+                        task, TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS));
+    }
+
+    /**
+     * Releases a hold that an operator has taken, once the work under it has ended. If that takes
+     * too long, the cluster ends the hold, unless it is cached.
+     */
+    private void releaseAfterWork(Hold hold) {
+        CachedLock cached = hold.cached();
+        AtomicBoolean isSent = new AtomicBoolean();
+        Runnable release =
+                () -> {
+                    if (!isSent.getAndSet(true)) {
+                        session.releaseUnawaited(cached == null ? hold : cached.granted());
+                    }
+                };
+        if (!hold.work().afterLast(() -> post(release))) {
+            release.run();
+        } else if (cached != null) {
+            Loop.Timer _ = loop.schedule(release, session.leaseLeftNanos(loop.nanoTime()));
+        }
+    }
+
+    private void post(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // The client is closed, and the hold ends with its session.
+        }
     }
 
     /**

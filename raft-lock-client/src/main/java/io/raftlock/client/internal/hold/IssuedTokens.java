@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds a hold that has a time limit by its token, because the token is all that a guard is given.
- * A hold stays listed until it is released or garbage collected, so a lost hold is still found. For
- * use by any thread.
+ * Finds a hold by the token that its owner has asked for, because the token is all that a guard is
+ * given. A hold stays listed until it is released or garbage collected, so a lost hold is still
+ * found. For use by any thread.
  */
-public final class LimitedHolds {
+public final class IssuedTokens {
     private static final Map<Key, Entry> HOLDS = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Hold> COLLECTED = new ReferenceQueue<>();
 
@@ -44,7 +44,7 @@ public final class LimitedHolds {
         }
     }
 
-    private LimitedHolds() {}
+    private IssuedTokens() {}
 
     static void add(FencingToken token, Hold hold) {
         for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
@@ -58,7 +58,7 @@ public final class LimitedHolds {
         HOLDS.remove(new Key(token));
     }
 
-    /** Returns the hold that handed out this very object, if it has a time limit. */
+    /** Returns the hold that handed out this very object. */
     public static Optional<Hold> find(FencingToken token) {
         return Optional.ofNullable(HOLDS.get(new Key(token))).map(Entry::get);
     }
