@@ -74,6 +74,8 @@
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <!-- "none" in a module that bundles only raft-lock's own code. -->
     <licenses.phase>prepare-package</licenses.phase>
+    <!-- %d writes the digits of the JVM's locale. OFF in programs that never run in an application. -->
+    <lint.locale>ERROR</lint.locale>
     <logback.version>1.6.10</logback.version>
     <mariadb-client.version>4.0.0</mariadb-client.version>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -551,7 +553,7 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- Netty tells of a failed write by closing the channel; nobody waits for each future. -->
             <!-- Picocli sets mixins, specs and required parameters before a command runs. -->
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.Parameters</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:DefaultLocale:${lint.locale} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.Parameters</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>

@@ -10,6 +10,7 @@
   <name>raft-lock-benchmarks</name>
   <description>Load on a running cluster, and the same load on other lock services.</description>
   <properties>
+    <lint.locale>OFF</lint.locale>
     <maven.deploy.skip>true</maven.deploy.skip>
     <curator.version>5.9.0</curator.version>
     <jmh.version>1.37</jmh.version>

@@ -10,6 +10,7 @@
   <name>raft-lock-chaos-tests</name>
   <description>Faults on real processes, and checks of what clients saw.</description>
   <properties>
+    <lint.locale>OFF</lint.locale>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.forks>4</test.forks>
   </properties>

@@ -10,6 +10,7 @@
   <name>raft-lock-cli</name>
   <description>The raft-lock program: the commands, and the process of a node.</description>
   <properties>
+    <lint.locale>OFF</lint.locale>
     <class-data.skip>${skipTests}</class-data.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Starts with TwoClustersTest, which mostly waits and would keep most modules waiting too. -->

@@ -11,6 +11,7 @@
   <name>raft-lock-process-harness</name>
   <description>Nodes as processes and a client of their plain protocol, for tests and measurements.</description>
   <properties>
+    <lint.locale>OFF</lint.locale>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>

@@ -35,7 +35,7 @@ public final class AcquireOptions {
     private AcquireOptions(OptionValues values, @Nullable UnavailablePolicy policy) {
         if (values.maxHoldMillis != 0 && values.maxHoldMillis < values.minHoldMillis) {
             throw new IllegalArgumentException(
-                    "maxHold must not be less than minHold, but was %d ms and %d ms"
+                    "maxHold must not be less than minHold, but was %s ms and %s ms"
                             .formatted(values.maxHoldMillis, values.minHoldMillis));
         }
         this.values = values;

@@ -35,7 +35,7 @@ final class Arguments {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > ProtocolLimits.MAX_METADATA_BYTES) {
             throw new IllegalArgumentException(
-                    "%s must be at most %d bytes of UTF-8, but this text has %d"
+                    "%s must be at most %s bytes of UTF-8, but this text has %s"
                             .formatted(argumentName, ProtocolLimits.MAX_METADATA_BYTES, bytes));
         }
         return text;

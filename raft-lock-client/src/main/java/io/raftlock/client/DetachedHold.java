@@ -49,7 +49,7 @@ public final class DetachedHold {
 
     /** Returns a string from which {@link #parse} creates an equal object. */
     public String toText() {
-        return "%d:%s:%s".formatted(token.value(), HexFormat.of().toHexDigits(secret), lockName);
+        return "%s:%s:%s".formatted(token.value(), HexFormat.of().toHexDigits(secret), lockName);
     }
 
     /**
@@ -89,6 +89,6 @@ public final class DetachedHold {
     /** Returns a description that omits the secret. */
     @Override
     public String toString() {
-        return "DetachedHold[%s, token %d]".formatted(lockName, token.value());
+        return "DetachedHold[%s, token %s]".formatted(lockName, token.value());
     }
 }

@@ -30,7 +30,7 @@ public record HostPort(String host, int port) {
         host = parseHost(host);
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
-                    "found port %d, expected a port from 1 to %d".formatted(port, MAX_PORT));
+                    "found port %s, expected a port from 1 to %s".formatted(port, MAX_PORT));
         }
     }
 
@@ -58,7 +58,7 @@ public record HostPort(String host, int port) {
         String port = parts.group(2);
         if (port.length() > 5) {
             throw new IllegalArgumentException(
-                    "found port %s, expected a port from 1 to %d".formatted(port, MAX_PORT));
+                    "found port %s, expected a port from 1 to %s".formatted(port, MAX_PORT));
         }
         return new HostPort(parts.group(1), Integer.parseInt(port));
     }

@@ -34,7 +34,7 @@ public final class UserFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] contents = in.readNBytes(maxMib << 20);
             if (in.read() >= 0) {
-                throw error.apply("is larger than %d MiB: check the path".formatted(maxMib));
+                throw error.apply("is larger than %s MiB: check the path".formatted(maxMib));
             }
             return contents;
         } catch (IOException failure) {

@@ -38,7 +38,7 @@ public record LockMode(Kind kind, int permits, int limit) {
                 };
         if (!isValid) {
             throw new IllegalArgumentException(
-                    "invalid mode for a %s lock: %d of %d permits".formatted(kind, permits, limit));
+                    "invalid mode for a %s lock: %s of %s permits".formatted(kind, permits, limit));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /**
  * The name of a lock: 1 to 512 bytes of UTF-8 without control characters. Names are compared
@@ -40,8 +41,11 @@ public record LockName(String value) implements Comparable<LockName> {
     private static void checkCodePoint(int codePoint, int index) {
         if (Character.isISOControl(codePoint)) {
             throw new IllegalArgumentException(
-                    "a lock name must not contain control characters, but this one has U+%04X at %d"
-                            .formatted(codePoint, index));
+                    String.format(
+                            Locale.ROOT,
+                            "a lock name must not contain control characters, but this one has U+%04X at %s",
+                            codePoint,
+                            index));
         }
         if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
             throw new IllegalArgumentException(
@@ -57,7 +61,7 @@ public record LockName(String value) implements Comparable<LockName> {
     }
 
     private static String tooLongMessage(String length) {
-        return "a lock name must be at most %d bytes of UTF-8, but this one has %s"
+        return "a lock name must be at most %s bytes of UTF-8, but this one has %s"
                 .formatted(ProtocolLimits.MAX_NAME_BYTES, length);
     }
 

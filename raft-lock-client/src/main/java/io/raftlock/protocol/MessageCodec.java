@@ -79,7 +79,7 @@ public final class MessageCodec {
             OptionalFields fields = OptionalFields.read(in);
             if (fields.firstUnsupported() != 0) {
                 throw new ProtocolException(
-                        "this client does not know field %d of %s: upgrade the client"
+                        "this client does not know field %s of %s: upgrade the client"
                                 .formatted(fields.firstUnsupported(), kind));
             }
             return new ResponseFrame(callId, fields.addTo(response), fields.members());

@@ -111,7 +111,7 @@ record OptionalFields(
             int number = in.readUnsignedByte();
             if (number <= previousNumber) {
                 throw new ProtocolException(
-                        "optional fields out of order: %d after %d"
+                        "optional fields out of order: %s after %s"
                                 .formatted(number, previousNumber));
             }
             ByteBuf value = in.readSlice(in.readUnsignedShort());
@@ -198,7 +198,7 @@ record OptionalFields(
     private static void requireEnd(ByteBuf field) {
         if (field.isReadable()) {
             throw new ProtocolException(
-                    "%d trailing bytes in an optional field".formatted(field.readableBytes()));
+                    "%s trailing bytes in an optional field".formatted(field.readableBytes()));
         }
     }
 }

@@ -187,7 +187,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
     private static void writeBytes(ByteBuf out, byte[] bytes, int maxBytes) {
         if (bytes.length > maxBytes) {
             throw new IllegalArgumentException(
-                    "text of %d bytes where at most %d are allowed"
+                    "text of %s bytes where at most %s are allowed"
                             .formatted(bytes.length, maxBytes));
         }
         out.writeShort(bytes.length).writeBytes(bytes);

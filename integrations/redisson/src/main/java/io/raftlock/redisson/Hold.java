@@ -67,7 +67,7 @@ final class Hold {
             AcquireOptions options, Key key, long leaseMillis, LockSession session) {
         if (leaseMillis > session.watchdogMillis && key.mode != Mode.MUTEX) {
             throw new UnsupportedOperationException(
-                    "the read-write lock \"%s\" needs a lease of %d ms, but outlasts a holder that is cut off only by lockWatchdogTimeout (%d ms): use a shorter lease or the watchdog, or raise that timeout"
+                    "the read-write lock \"%s\" needs a lease of %s ms, but outlasts a holder that is cut off only by lockWatchdogTimeout (%s ms): use a shorter lease or the watchdog, or raise that timeout"
                             .formatted(key.name, leaseMillis, session.watchdogMillis));
         }
         return isLimit(leaseMillis, session) ? options.maxHold(limitFor(leaseMillis)) : options;

@@ -121,7 +121,7 @@ final class SingleLock {
 
     private IllegalMonitorStateException notHeld(long owner) {
         return new IllegalMonitorStateException(
-                "thread-id %d does not hold the lock \"%s\": its lease has ended, or it is not the owner"
+                "thread-id %s does not hold the lock \"%s\": its lease has ended, or it is not the owner"
                         .formatted(owner, name));
     }
 

@@ -150,7 +150,7 @@ public final class HighWaterMarks {
 
     @Override
     public String toString() {
-        return "HighWaterMarks[limit %d]".formatted(limit);
+        return "HighWaterMarks[limit %s]".formatted(limit);
     }
 
     /** The mark of one lock. */

@@ -14,7 +14,7 @@ public final class StaleTokenException extends RuntimeException {
 
     StaleTokenException(String resource, FencingToken token, long highest) {
         super(
-                "the token %d is stale: a later holder of the lock has presented %d for \"%s\"; if every token is rejected, see docs/operate/runbook.md#guards-reject-every-token"
+                "the token %s is stale: a later holder of the lock has presented %s for \"%s\"; if every token is rejected, see docs/operate/runbook.md#guards-reject-every-token"
                         .formatted(token.value(), highest, resource));
         this.resource = resource;
         this.token = token;

@@ -56,7 +56,7 @@ public final class AdminListener implements AutoCloseable {
     void accept(Channel channel, AdminPages pages, @Nullable TlsPort tls) {
         if (!limit.admit(channel, System.nanoTime())) {
             AdminConnection.CONNECTION_LOG.close(
-                    channel, "%d connections are already open".formatted(limit.count()));
+                    channel, "%s connections are already open".formatted(limit.count()));
             return;
         }
         HttpRules rules = new HttpRules(AdminConnection.MAX_BODY_BYTES);

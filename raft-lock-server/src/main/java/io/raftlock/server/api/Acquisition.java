@@ -236,7 +236,7 @@ final class Acquisition {
                         () ->
                                 new ApiError(
                                         ApiError.Code.OUTCOME_UNKNOWN,
-                                        "the acquire is still waiting, but its session has advanced by %d request ids: end it with /v1/cancel"
+                                        "the acquire is still waiting, but its session has advanced by %s request ids: end it with /v1/cancel"
                                                 .formatted(RequestNumber.WINDOW)));
     }
 

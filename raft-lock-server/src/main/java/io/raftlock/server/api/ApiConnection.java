@@ -100,7 +100,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         return request.decoderResult().cause() instanceof TooLongHttpContentException
                 ? new ApiError(
                         ApiError.Code.TOO_LARGE,
-                        "the body must be at most %d bytes".formatted(BoundedBody.MAX_BYTES))
+                        "the body must be at most %s bytes".formatted(BoundedBody.MAX_BYTES))
                 : ApiError.of(HttpRules.Violation.of(request.decoderResult().cause()));
     }
 

@@ -79,7 +79,7 @@ final class ApiError extends RuntimeException {
         return new ApiError(
                 refused.code(),
                 refused.code() == ErrorCode.ALREADY_COMPLETED
-                        ? "the requestId is %d or more below the session's highest (%d near the cluster's memory limit), so its response is no longer stored: use increasing ids"
+                        ? "the requestId is %s or more below the session's highest (%s near the cluster's memory limit), so its response is no longer stored: use increasing ids"
                                 .formatted(RequestNumber.WINDOW, RequestIds.ALWAYS_KEPT)
                         : refused.message());
     }

@@ -72,7 +72,7 @@ final class Fields {
                     "the body must be one JSON object without duplicate fields"
                             + (location == null
                                     ? ""
-                                    : ": see line %d, column %d"
+                                    : ": see line %s, column %s"
                                             .formatted(
                                                     location.getLineNr(), location.getColumnNr())));
         }
@@ -139,7 +139,7 @@ final class Fields {
             if (ExactText.encode(text).length > ProtocolLimits.MAX_METADATA_BYTES) {
                 throw invalidField(
                         field,
-                        "at most %d bytes of UTF-8".formatted(ProtocolLimits.MAX_METADATA_BYTES));
+                        "at most %s bytes of UTF-8".formatted(ProtocolLimits.MAX_METADATA_BYTES));
             }
         } catch (CharacterCodingException malformed) {
             throw invalidField(field, "a string without unpaired surrogates");
@@ -174,7 +174,7 @@ final class Fields {
     List<String> texts(String field, int max) {
         JsonNode list = values.path(field);
         if (has(field) && (!list.isArray() || list.size() > max)) {
-            throw invalidField(field, "a list of at most %d strings".formatted(max));
+            throw invalidField(field, "a list of at most %s strings".formatted(max));
         }
         return list.valueStream().map(each -> requireString(field, each)).toList();
     }
@@ -190,7 +190,7 @@ final class Fields {
         }
         long number = isQuery || value.isIntegralNumber() ? parse(value.asText()) : -1;
         if (number < min || number > max) {
-            throw invalidField(field, "a whole number from %d to %d".formatted(min, max));
+            throw invalidField(field, "a whole number from %s to %s".formatted(min, max));
         }
         return number;
     }

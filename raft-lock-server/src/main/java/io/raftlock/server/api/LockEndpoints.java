@@ -80,7 +80,7 @@ final class LockEndpoints {
         if (waitingAcquires >= maxWaitingAcquires || !gateway.hasRoomToWait(session)) {
             throw new ApiError(
                     ErrorCode.BUSY,
-                    "%d acquires are waiting at this node, which is its limit: try again, or use another node"
+                    "%s acquires are waiting at this node, which is its limit: try again, or use another node"
                             .formatted(waitingAcquires));
         }
         waitingAcquires++;

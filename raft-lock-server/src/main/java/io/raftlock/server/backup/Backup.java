@@ -125,7 +125,7 @@ public record Backup(String cluster, Instant taken, long highestToken, Snapshot 
         int format = Byte.toUnsignedInt(bytes.get(Long.BYTES));
         if (format > FORMAT) {
             throw new BackupException(
-                    ("%s has format %d, but this version supports formats up to %d: restore it"
+                    ("%s has format %s, but this version supports formats up to %s: restore it"
                                     + " with the version that made it, or a newer one")
                             .formatted(fileName, format, FORMAT));
         }

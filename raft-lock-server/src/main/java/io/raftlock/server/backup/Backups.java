@@ -129,7 +129,7 @@ public final class Backups implements AutoCloseable {
         if (openFiles.size() >= MAX_OPEN) {
             return new Response.Refused(
                     ErrorCode.BUSY,
-                    "%d backups are being read: wait a minute and try again".formatted(MAX_OPEN));
+                    "%s backups are being read: wait a minute and try again".formatted(MAX_OPEN));
         }
         Backup backup =
                 Backup.of(

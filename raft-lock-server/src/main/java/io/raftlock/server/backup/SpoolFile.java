@@ -63,7 +63,7 @@ final class SpoolFile implements AutoCloseable {
     private static void requireFreeSpace(Location location) throws IOException {
         long freeBytes = Disks.freeBytes(location.directory());
         if (freeBytes < location.minFreeBytes()) {
-            throw new IOException("only %d MiB are free".formatted(freeBytes >> 20));
+            throw new IOException("only %s MiB are free".formatted(freeBytes >> 20));
         }
     }
 

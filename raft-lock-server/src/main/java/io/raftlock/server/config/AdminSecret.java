@@ -20,7 +20,7 @@ public record AdminSecret(String value) {
         if (value.length() < MIN_LENGTH || value.length() > MAX_LENGTH) {
             throw new ConfigException(
                     "admin-secret",
-                    "found %d characters, expected %d to %d"
+                    "found %s characters, expected %s to %s"
                             .formatted(value.length(), MIN_LENGTH, MAX_LENGTH));
         }
     }

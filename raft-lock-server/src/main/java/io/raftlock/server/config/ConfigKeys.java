@@ -58,7 +58,7 @@ public final class ConfigKeys {
                     ConfigKey.of("hold-format", ValueParsers::number, Formats.NEWEST)
                             .where(
                                     format -> format >= MIN_HOLD_FORMAT && format <= Formats.NEWEST,
-                                    "the log format of the previous release, from %d to %d"
+                                    "the log format of the previous release, from %s to %s"
                                             .formatted(MIN_HOLD_FORMAT, Formats.NEWEST)));
 
     // Elections. Above the maximum timeout, the gateways would give up during a failover.

@@ -46,7 +46,7 @@ public final class MemberRules {
         if (members.isEmpty() || members.size() > MAX_MEMBERS) {
             throw new ConfigException(
                     "members",
-                    "found %d members, expected 1 to %d, preferably 3 or 5"
+                    "found %s members, expected 1 to %s, preferably 3 or 5"
                             .formatted(members.size(), MAX_MEMBERS));
         }
         Set<String> ids = new HashSet<>();
@@ -75,7 +75,7 @@ public final class MemberRules {
         }
         if (count % 2 == 0) {
             return List.of(
-                    "a cluster of %d members survives no more failures than one of %d: use 3 or 5 members"
+                    "a cluster of %s members survives no more failures than one of %s: use 3 or 5 members"
                             .formatted(count, count - 1));
         }
         return List.of();

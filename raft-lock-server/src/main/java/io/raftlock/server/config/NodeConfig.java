@@ -82,7 +82,7 @@ public final class NodeConfig {
         if (raftAddress().port() != self().raft().port()) {
             throw new ConfigException(
                     "raft-address",
-                    "found port %d, expected %d, the port at which the other members reach this node"
+                    "found port %s, expected %s, the port at which the other members reach this node"
                             .formatted(raftAddress().port(), self().raft().port()));
         }
         Set<HostPort> used = new HashSet<>();

@@ -85,7 +85,7 @@ final class FieldWriter {
     private void writeBytes(byte[] bytes) throws IOException {
         if (bytes.length > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException(
-                    "text of %d bytes where at most %d are allowed"
+                    "text of %s bytes where at most %s are allowed"
                             .formatted(bytes.length, MAX_TEXT_BYTES));
         }
         writeShort(bytes.length);

@@ -7,7 +7,7 @@ package io.raftlock.server.format;
 public final class FutureFormatException extends RuntimeException {
     FutureFormatException(String subject, int actualFormat, int newestFormat) {
         super(
-                "%s has format %d, but this version supports formats up to %d: run a newer version"
+                "%s has format %s, but this version supports formats up to %s: run a newer version"
                         .formatted(subject, actualFormat, newestFormat));
     }
 }

@@ -61,7 +61,7 @@ public final class LossLog {
         ClientMetadata client = hold.client();
         return hold.session().value() == 0
                 ? "%s (%s)".formatted(quoted(client.name()), hold.kind().word())
-                : "%s on %s, pid %d, session %s"
+                : "%s on %s, pid %s, session %s"
                         .formatted(
                                 quoted(client.name()),
                                 quoted(client.host()),

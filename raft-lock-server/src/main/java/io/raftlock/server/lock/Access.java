@@ -177,7 +177,7 @@ public final class Access {
         }
         if (user.rights().size() == MAX_RIGHTS) {
             return refused(
-                    "\"%s\" has %d rights, which is the limit: grant one with a shorter prefix"
+                    "\"%s\" has %s rights, which is the limit: grant one with a shorter prefix"
                             .formatted(user.name(), MAX_RIGHTS));
         }
         List<Right> rights = new ArrayList<>(user.rights());

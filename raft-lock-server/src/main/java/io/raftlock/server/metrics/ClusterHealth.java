@@ -37,7 +37,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         return seconds == 0
                 ? Optional.empty()
                 : Optional.of(
-                        "the cluster was restored, and opens no sessions until its grace period is over in %d s"
+                        "the cluster was restored, and opens no sessions until its grace period is over in %s s"
                                 .formatted(seconds));
     }
 
@@ -91,7 +91,7 @@ public record ClusterHealth(List<MemberView> members, Response.Progress progress
         unavailability().ifPresent(reason -> warnings.add("cannot grant locks: " + reason));
         if (failureTolerance() < configuredFailureTolerance()) {
             warnings.add(
-                    "failure tolerance is %d instead of %d (%s)"
+                    "failure tolerance is %s instead of %s (%s)"
                             .formatted(
                                     failureTolerance(),
                                     configuredFailureTolerance(),

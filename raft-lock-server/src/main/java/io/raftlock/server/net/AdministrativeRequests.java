@@ -305,7 +305,7 @@ final class AdministrativeRequests {
                 answer(
                         new Response.Refused(
                                 ErrorCode.CHANGE_REFUSED,
-                                "a member cannot read log format %d: upgrade the nodes that \"raft-lock status\" shows without this version"
+                                "a member cannot read log format %s: upgrade the nodes that \"raft-lock status\" shows without this version"
                                         .formatted(newestFormat)));
             } else {
                 propose(
@@ -346,7 +346,7 @@ final class AdministrativeRequests {
                 answer(
                         new Response.Refused(
                                 ErrorCode.MALFORMED,
-                                "a request must delete from 1 to %d names"
+                                "a request must delete from 1 to %s names"
                                         .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
             } else if (checkCanPropose(new Command.ForceDelete(names.get(0)))) {
                 ForcedDelete.propose(

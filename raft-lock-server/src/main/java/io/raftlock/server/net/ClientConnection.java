@@ -353,7 +353,7 @@ public final class ClientConnection {
             refuse(
                     frame,
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "this node does not know field %d of %s: upgrade the node"
+                    "this node does not know field %s of %s: upgrade the node"
                             .formatted(frame.unsupportedField(), frame.request().kind()));
         } else if (!hasReceivedHello) {
             handleHello(frame);

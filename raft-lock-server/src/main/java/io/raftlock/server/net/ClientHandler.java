@@ -74,7 +74,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<RequestFrame> {
         if (reason instanceof TooLongFrameException) {
             closeMalformed(
                     ctx,
-                    "a frame has more than %d bytes: is this a raft-lock client?"
+                    "a frame has more than %s bytes: is this a raft-lock client?"
                             .formatted(ProtocolLimits.MAX_FRAME_BYTES));
         } else if (reason instanceof ProtocolException) {
             closeMalformed(ctx, "a frame is not valid: %.200s".formatted(reason.getMessage()));

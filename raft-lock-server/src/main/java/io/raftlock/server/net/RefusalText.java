@@ -30,7 +30,7 @@ final class RefusalText {
 
     /** Explains that no session can be opened during the rest of the restore grace period. */
     static String inRestoreGracePeriod(long remainingMillis) {
-        return "%s and grants no locks for another %d s, because earlier leases may not have expired yet"
+        return "%s and grants no locks for another %s s, because earlier leases may not have expired yet"
                 .formatted(Response.Refused.RESTORED, (remainingMillis + 999) / 1000);
     }
 

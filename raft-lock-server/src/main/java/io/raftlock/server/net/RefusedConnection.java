@@ -31,7 +31,7 @@ final class RefusedConnection extends SimpleChannelInboundHandler<RequestFrame> 
     static RefusedConnection connectionLimitReached(int maxConnections) {
         return new RefusedConnection(
                 ErrorCode.BUSY,
-                "this node has reached its limits.connections of %d: close clients, or raise it"
+                "this node has reached its limits.connections of %s: close clients, or raise it"
                         .formatted(maxConnections));
     }
 

@@ -218,7 +218,7 @@ final class SessionCalls {
                     callId,
                     new Response.Refused(
                             ErrorCode.MALFORMED,
-                            "a keep-alive can ask about at most %d requests"
+                            "a keep-alive can ask about at most %s requests"
                                     .formatted(ProtocolLimits.MAX_PENDING_PER_KEEP_ALIVE)));
         } else if (checkAttached(connection, callId, request.session())) {
             if (request.isCaughtUp()) {

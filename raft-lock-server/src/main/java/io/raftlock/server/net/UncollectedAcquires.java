@@ -167,7 +167,7 @@ final class UncollectedAcquires {
             return Optional.of(
                     new Response.Refused(
                             ErrorCode.MALFORMED,
-                            "this requestId was used to ask for %d permits: repeat it unchanged, or use a new one"
+                            "this requestId was used to ask for %s permits: repeat it unchanged, or use a new one"
                                     .formatted(claim.lock().mode().permits())));
         }
         watchIfUncollected(connection, state, key);

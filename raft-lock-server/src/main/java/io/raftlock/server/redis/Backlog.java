@@ -35,7 +35,7 @@ final class Backlog {
     private static final Reply CONNECTION_FULL =
             new Reply.Failure(
                     Refusal.POLICY
-                            + "too many commands are waiting for their replies, so this one was not run: keep pipelines below %d commands and %d MiB"
+                            + "too many commands are waiting for their replies, so this one was not run: keep pipelines below %s commands and %s MiB"
                                     .formatted(
                                             MAX_COMMANDS_PER_CONNECTION,
                                             MAX_BYTES_PER_CONNECTION >> 20));

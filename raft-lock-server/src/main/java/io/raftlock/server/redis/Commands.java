@@ -422,7 +422,7 @@ final class Commands {
         long database = Words.integer(words.get(1));
         if (database < 0 || database >= shared.databases()) {
             throw Refusal.byPolicy(
-                    "there is no database %d: use %s, or raise redis.databases (at most 16) on all nodes"
+                    "there is no database %s: use %s, or raise redis.databases (at most 16) on all nodes"
                             .formatted(
                                     database,
                                     shared.databases() == 1

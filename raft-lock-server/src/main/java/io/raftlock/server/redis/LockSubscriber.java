@@ -78,7 +78,7 @@ final class LockSubscriber {
         if (byChannel.size() + added
                 > (channels.size() + added > MAX_PER_NODE ? RESERVED : MAX_PER_CONNECTION)) {
             throw Refusal.byPolicy(
-                    "a connection may wait for %d locks, and for %d once its node has %d subscriptions: wait for fewer, or use more connections"
+                    "a connection may wait for %s locks, and for %s once its node has %s subscriptions: wait for fewer, or use more connections"
                             .formatted(MAX_PER_CONNECTION, RESERVED, MAX_PER_NODE));
         }
         List<Reply> replies = new ArrayList<>();

@@ -59,7 +59,7 @@ final class LuaLexer {
         List<Token> tokens = new ArrayList<>();
         while (lexer.skipBlanks()) {
             if (tokens.size() == MAX_TOKENS) {
-                throw new UnsupportedScript("has more than %d tokens".formatted(MAX_TOKENS));
+                throw new UnsupportedScript("has more than %s tokens".formatted(MAX_TOKENS));
             }
             tokens.add(lexer.next());
         }

@@ -65,7 +65,7 @@ final class LuaOperators {
     private static String requireAllowedLength(String text) {
         if (text.length() > MAX_STRING_BYTES) {
             throw new UnsupportedScript(
-                    "builds a string of more than %d bytes".formatted(MAX_STRING_BYTES));
+                    "builds a string of more than %s bytes".formatted(MAX_STRING_BYTES));
         }
         return text;
     }

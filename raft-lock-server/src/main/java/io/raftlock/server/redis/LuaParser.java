@@ -35,7 +35,7 @@ final class LuaParser {
      */
     static Block parse(String source) {
         if (source.length() > MAX_SCRIPT_BYTES) {
-            throw new UnsupportedScript("has more than %d bytes".formatted(MAX_SCRIPT_BYTES));
+            throw new UnsupportedScript("has more than %s bytes".formatted(MAX_SCRIPT_BYTES));
         }
         LuaParser parser = new LuaParser(LuaLexer.tokens(source));
         Block script = parser.block();

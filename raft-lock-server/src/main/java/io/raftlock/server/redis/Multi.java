@@ -74,7 +74,7 @@ final class Multi {
                         .toList();
         if (watchedVersions.size() + newNames.size() > KeyTransaction.MAX_KEYS) {
             throw Refusal.byPolicy(
-                    "a connection may watch at most %d keys".formatted(KeyTransaction.MAX_KEYS));
+                    "a connection may watch at most %s keys".formatted(KeyTransaction.MAX_KEYS));
         }
         return newNames;
     }
@@ -114,7 +114,7 @@ final class Multi {
             hasRefusedCommand = true;
             queuedBytes = RespDecoder.MAX_COMMAND_BYTES;
             throw Refusal.byPolicy(
-                    "a transaction may have at most %d commands and %d bytes"
+                    "a transaction may have at most %s commands and %s bytes"
                             .formatted(MAX_COMMANDS, RespDecoder.MAX_COMMAND_BYTES));
         }
         if (!KeyCalls.isAllowedInScripts(command) && !Scripts.isEvalCommand(command)) {

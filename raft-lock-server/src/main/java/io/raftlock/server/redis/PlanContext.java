@@ -79,7 +79,7 @@ final class PlanContext {
         }
         if (keys.size() == KeyTransaction.MAX_KEYS) {
             throw Refusal.byPolicy(
-                    "a command or script may use at most %d keys: send several"
+                    "a command or script may use at most %s keys: send several"
                             .formatted(KeyTransaction.MAX_KEYS));
         }
         keys.add(name);

@@ -65,7 +65,7 @@ final class QueuedAcquire {
         waitMillis = Words.integer(words.get(4));
         if (ttlMillis <= 0 || waitMillis < 0 || waitMillis > MAX_WAIT_MILLIS) {
             throw new Refusal(
-                    "ERR RAFTLOCK.ACQUIRE takes a key, a value, an expiry of at least 1 ms, and a wait from 0 to %d ms"
+                    "ERR RAFTLOCK.ACQUIRE takes a key, a value, an expiry of at least 1 ms, and a wait from 0 to %s ms"
                             .formatted(MAX_WAIT_MILLIS));
         }
     }

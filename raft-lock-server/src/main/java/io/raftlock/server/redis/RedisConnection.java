@@ -55,7 +55,7 @@ final class RedisConnection extends SimpleChannelInboundHandler<RespDecoder.Comm
     private static final int MAX_CONSECUTIVE_REFUSALS = 4_096;
 
     private static final String TOO_LARGE =
-            "a command may have at most %d bytes and %d words, or %d bytes if it runs a script: raft-lock keeps locks and is not a cache"
+            "a command may have at most %s bytes and %s words, or %s bytes if it runs a script: raft-lock keeps locks and is not a cache"
                     .formatted(
                             RespDecoder.MAX_COMMAND_BYTES,
                             RespDecoder.MAX_WORDS,

@@ -133,7 +133,7 @@ final class RespDecoder extends ByteToMessageDecoder {
         int length = in.bytesBefore(Math.min(in.readableBytes(), MAX_LINE_BYTES), (byte) '\n');
         if (length < 0) {
             if (in.readableBytes() >= MAX_LINE_BYTES) {
-                throw protocolError("a line has more than %d bytes".formatted(MAX_LINE_BYTES));
+                throw protocolError("a line has more than %s bytes".formatted(MAX_LINE_BYTES));
             }
             return null;
         }

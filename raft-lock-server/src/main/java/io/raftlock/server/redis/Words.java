@@ -81,7 +81,7 @@ final class Words {
     static Bytes toValue(String word) {
         if (word.length() > KeyTransaction.MAX_VALUE_BYTES) {
             throw Refusal.byPolicy(
-                    "a value may have at most %d bytes, but this one has %d: raft-lock keeps locks and is not a cache"
+                    "a value may have at most %s bytes, but this one has %s: raft-lock keeps locks and is not a cache"
                             .formatted(KeyTransaction.MAX_VALUE_BYTES, word.length()));
         }
         return new Bytes(word.getBytes(StandardCharsets.ISO_8859_1));

@@ -262,7 +262,7 @@ public final class RelayLink implements RelayWire.Listener {
         Stream stream = new Stream(id, WINDOW_BYTES, CHUNK_BYTES);
         synchronized (this) {
             if (isDialer || streams.putIfAbsent(id, stream) != null) {
-                throw new ProtocolException("stream %d cannot be opened".formatted(id));
+                throw new ProtocolException("stream %s cannot be opened".formatted(id));
             }
         }
         Receiver receiver = owner.opened(stream, header);

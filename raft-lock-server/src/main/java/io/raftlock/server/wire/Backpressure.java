@@ -37,7 +37,7 @@ public final class Backpressure extends ChannelInboundHandlerAdapter {
     }
 
     private void closeStalled(Channel channel) {
-        log.close(channel, "it has not read its responses for %d s".formatted(STALL_SECONDS));
+        log.close(channel, "it has not read its responses for %s s".formatted(STALL_SECONDS));
     }
 
     @Override

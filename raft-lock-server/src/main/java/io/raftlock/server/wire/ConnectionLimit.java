@@ -88,7 +88,7 @@ public final class ConnectionLimit {
         if (victim != null) {
             log.close(
                     victim.channel(),
-                    "all %d connections are in use, and this one is %s"
+                    "all %s connections are in use, and this one is %s"
                             .formatted(count(), isSpare ? "a spare" : "unauthenticated"));
         }
         return true;

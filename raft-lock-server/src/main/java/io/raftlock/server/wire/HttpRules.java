@@ -151,7 +151,7 @@ public final class HttpRules extends ChannelDuplexHandler {
         HttpHeaders headers = request.headers();
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !isHttp10(request))) {
-            return new Violation("found %d Host headers, expected one".formatted(hosts.size()));
+            return new Violation("found %s Host headers, expected one".formatted(hosts.size()));
         }
         if (!hosts.stream().allMatch(HOST.asMatchPredicate())) {
             return new Violation("the Host header must be a host and an optional port");

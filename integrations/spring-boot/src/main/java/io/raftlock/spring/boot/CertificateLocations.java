@@ -127,7 +127,7 @@ final class CertificateLocations {
                         : Files.newInputStream(file)) {
             byte[] contents = in.readNBytes(UserFile.MAX_MIB << 20);
             if (in.read() >= 0) {
-                throw new IOException("it is larger than %d MiB".formatted(UserFile.MAX_MIB));
+                throw new IOException("it is larger than %s MiB".formatted(UserFile.MAX_MIB));
             }
             return parser.parse(contents);
         } catch (FileNotFoundException | NoSuchFileException missing) {

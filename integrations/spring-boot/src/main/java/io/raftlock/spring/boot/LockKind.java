@@ -34,7 +34,7 @@ record LockKind(Locked.Mode mode, int permits) {
         if (names > ProtocolLimits.MAX_LOCKS_IN_SET) {
             throw new InvalidLockedException(
                     method,
-                    "has %d names, but a set has at most %d"
+                    "has %s names, but a set has at most %s"
                             .formatted(names, ProtocolLimits.MAX_LOCKS_IN_SET),
                     "Use fewer locks.");
         }
@@ -68,7 +68,7 @@ record LockKind(Locked.Mode mode, int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new InvalidLockedException(
                     method,
-                    "has permits = \"%s\", which is not a number from 1 to %d"
+                    "has permits = \"%s\", which is not a number from 1 to %s"
                             .formatted(text, LockMode.MAX_PERMITS),
                     "Specify how many calls may run at once, as in permits = \"3\".");
         }

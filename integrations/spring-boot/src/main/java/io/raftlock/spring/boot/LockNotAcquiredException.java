@@ -22,7 +22,7 @@ public final class LockNotAcquiredException extends RuntimeException {
     }
 
     private static String message(String lockName, Duration waited, String reason) {
-        return "the lock \"%s\" was not acquired within %d ms: %s"
+        return "the lock \"%s\" was not acquired within %s ms: %s"
                 .formatted(lockName, waited.toMillis(), reason);
     }
 

@@ -31,7 +31,7 @@ public record LockKey(LockName name, LockMode mode, List<LockName> others) {
                 names.stream().distinct().sorted(Comparator.comparing(LockName::value)).toList();
         if (sortedNames.isEmpty() || sortedNames.size() > ProtocolLimits.MAX_LOCKS_IN_SET) {
             throw new IllegalArgumentException(
-                    "a lock set must have from 1 to %d locks, not %d"
+                    "a lock set must have from 1 to %s locks, not %s"
                             .formatted(ProtocolLimits.MAX_LOCKS_IN_SET, sortedNames.size()));
         }
         return new LockKey(

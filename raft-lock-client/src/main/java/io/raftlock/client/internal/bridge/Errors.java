@@ -67,7 +67,7 @@ public final class Errors {
         ErrorCode code = refused.code();
         if (code == ErrorCode.TOO_MANY_PERMITS) {
             return new IllegalArgumentException(
-                    "%d permits of the semaphore \"%s\" cannot be acquired: %s"
+                    "%s permits of the semaphore \"%s\" cannot be acquired: %s"
                             .formatted(mode.permits(), lock.name(), refused.message()));
         }
         return code == ErrorCode.CANCELLED && mode.kind() == LockMode.Kind.LATCH
@@ -78,7 +78,7 @@ public final class Errors {
     public static IllegalArgumentException impossiblePermits(
             LockName name, int declaredPermits, int requestedPermits) {
         return new IllegalArgumentException(
-                "the semaphore \"%s\" has %d permits, so %d cannot be acquired"
+                "the semaphore \"%s\" has %s permits, so %s cannot be acquired"
                         .formatted(name, declaredPermits, requestedPermits));
     }
 
@@ -192,7 +192,7 @@ public final class Errors {
         return ApiAccess.get()
                 .refused(
                         RefusalCode.BUSY,
-                        "%d calls of this client are waiting for locks, which is the limit; call again later"
+                        "%s calls of this client are waiting for locks, which is the limit; call again later"
                                 .formatted(limit));
     }
 

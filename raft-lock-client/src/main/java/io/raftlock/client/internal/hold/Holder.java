@@ -64,9 +64,9 @@ public final class Holder extends WeakReference<Object> {
     /** Returns a log message that says how the hold was abandoned. */
     String describeAbandoned(Hold hold) {
         return threadName != null
-                ? "thread \"%s\" (#%d) has ended without unlocking \"%s\"; unlock in a finally block"
+                ? "thread \"%s\" (#%s) has ended without unlocking \"%s\"; unlock in a finally block"
                         .formatted(threadName, threadId, hold.name())
-                : "a grant of \"%s\" (token %d) was garbage collected without being released; use try-with-resources, or release it when the work is done"
+                : "a grant of \"%s\" (token %s) was garbage collected without being released; use try-with-resources, or release it when the work is done"
                         .formatted(hold.name(), hold.token().value());
     }
 }

@@ -28,7 +28,7 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
     static void checkCount(int count) {
         if (count < 1 || count > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
-                    "the count of a latch must be from 1 to %d, not %d"
+                    "the count of a latch must be from 1 to %s, not %s"
                             .formatted(LockMode.MAX_PERMITS, count));
         }
     }
@@ -147,6 +147,6 @@ record ClusterLatch(LockName lockName, int count, DistributedLock gate, Commands
 
     @Override
     public String toString() {
-        return "DistributedLatch[%s, count %d]".formatted(lockName, count);
+        return "DistributedLatch[%s, count %s]".formatted(lockName, count);
     }
 }

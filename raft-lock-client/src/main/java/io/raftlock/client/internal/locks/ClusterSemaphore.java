@@ -33,7 +33,7 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, Locks locks
     static void checkPermits(int permits) {
         if (permits < 1 || permits > LockMode.MAX_PERMITS) {
             throw new IllegalArgumentException(
-                    "a semaphore must have from 1 to %d permits, not %d"
+                    "a semaphore must have from 1 to %s permits, not %s"
                             .formatted(LockMode.MAX_PERMITS, permits));
         }
     }
@@ -165,6 +165,6 @@ record ClusterSemaphore(LockName lockName, int permits, Calls calls, Locks locks
 
     @Override
     public String toString() {
-        return "DistributedSemaphore[%s, %d permits]".formatted(lockName, permits);
+        return "DistributedSemaphore[%s, %s permits]".formatted(lockName, permits);
     }
 }

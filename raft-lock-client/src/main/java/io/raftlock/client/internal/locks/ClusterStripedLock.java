@@ -26,6 +26,6 @@ public record ClusterStripedLock(String name, int stripes, Locks locks) implemen
 
     @Override
     public String toString() {
-        return "StripedLock[%s, %d stripes]".formatted(name, stripes);
+        return "StripedLock[%s, %s stripes]".formatted(name, stripes);
     }
 }

@@ -83,7 +83,7 @@ public final class CheckedStorage extends DefaultJRaftServiceFactory {
                 SnapshotReader reader = super.open();
                 if (reader == null && !canReplace(getLastSnapshotIndex())) {
                     recordFailure(
-                            "the snapshot %d in %s is damaged: %s"
+                            "the snapshot %s in %s is damaged: %s"
                                     .formatted(getLastSnapshotIndex(), uri, DataDirectory.REBUILD));
                 }
                 return reader;

@@ -141,12 +141,12 @@ final class ApplyAdapter extends StateMachineAdapter {
             listeners.afterEntry(index);
         } catch (FutureFormatException formatError) {
             failures.report(
-                    "entry %d cannot be applied: %s".formatted(index, formatError.getMessage()),
+                    "entry %s cannot be applied: %s".formatted(index, formatError.getMessage()),
                     formatError);
             throw formatError;
         } catch (Throwable cause) {
             // If the node went on, its state would diverge from that of the others.
-            failures.report("entry %d cannot be applied".formatted(index), cause);
+            failures.report("entry %s cannot be applied".formatted(index), cause);
             throw cause;
         }
     }

@@ -60,7 +60,7 @@ final class LogListeners {
             }
         } catch (RuntimeException failure) {
             failures.report(
-                    "entry %d could not be observed: %s"
+                    "entry %s could not be observed: %s"
                             .formatted(entries.getIndex(), failure.getMessage()),
                     failure);
             throw failure;

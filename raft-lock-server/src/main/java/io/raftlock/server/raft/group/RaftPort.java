@@ -38,7 +38,7 @@ final class RaftPort {
                                     + " all configurations"
                             : "cannot be opened: " + BindFailure.remedy(address);
             throw new NodeStartException(
-                    "the Raft port %s:%d %s".formatted(host, self.raftPort(), problem), failure);
+                    "the Raft port %s:%s %s".formatted(host, self.raftPort(), problem), failure);
         } catch (IOException failure) {
             throw new NodeStartException(
                     "the Raft port cannot be opened: %s".formatted(failure.getMessage()), failure);

@@ -43,7 +43,7 @@ final class RollbackGuard {
                 && request.getPeerId().equals(self)
                 && isRolledBack.compareAndSet(false, true)) {
             mark.setAndStop(
-                    "it acknowledged entry %d in term %d, but its log ends at %d"
+                    "it acknowledged entry %s in term %s, but its log ends at %s"
                             .formatted(acknowledgedIndex, request.getTerm(), lastIndex),
                     failures);
         }

@@ -115,7 +115,7 @@ sealed interface ChangePlan {
         }
         if (current.all().size() >= MAX_MEMBERS) {
             return new Refusal(
-                    "the cluster has %d members, which is the limit".formatted(MAX_MEMBERS));
+                    "the cluster has %s members, which is the limit".formatted(MAX_MEMBERS));
         }
         String conflict = addressConflict(current, member);
         if (conflict != null) {

@@ -5,6 +5,7 @@ import io.raftlock.server.lock.MemberRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,7 +166,7 @@ record Enrollment(
     }
 
     private static String formatMember(MemberRecord member) {
-        return "%s %s %d %s"
+        return "%s %s %s %s"
                 .formatted(
                         idAndAddress(member),
                         member.disk(),
@@ -251,6 +252,6 @@ record Enrollment(
     private static String checksum(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return "%08x".formatted(crc.getValue());
+        return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 }

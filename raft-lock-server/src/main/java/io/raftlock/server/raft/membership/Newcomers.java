@@ -100,7 +100,7 @@ final class Newcomers implements AutoCloseable {
     String formatObstacle(String id, String address, int format) {
         return inquiry().newestFormat(Peers.endpoint(address), registry.own()) >= format
                 ? ""
-                : "%s does not report that it reads log format %d: upgrade it to the release of the other nodes"
+                : "%s does not report that it reads log format %s: upgrade it to the release of the other nodes"
                         .formatted(id, format);
     }
 

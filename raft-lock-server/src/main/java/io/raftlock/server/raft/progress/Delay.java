@@ -18,6 +18,6 @@ record Delay(Stage stage, long millis) {
     }
 
     String describe() {
-        return "%s for %d s".formatted(stage.symptom, millis / 1_000);
+        return "%s for %s s".formatted(stage.symptom, millis / 1_000);
     }
 }

@@ -236,7 +236,7 @@ final class HandoverRule {
 
     private static String describe(Fitness problem, Sample sample) {
         if (problem == Fitness.REPLAYING) {
-            return "it has %d entries left to apply".formatted(sample.backlog());
+            return "it has %s entries left to apply".formatted(sample.backlog());
         }
         return problem == Fitness.LOW_DISK
                 ? "its disk space is low"

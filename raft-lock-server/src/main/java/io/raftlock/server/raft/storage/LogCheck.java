@@ -58,7 +58,7 @@ final class LogCheck {
         // If the manifest is gone, RocksDB has either replaced it or will report it.
         if (Files.exists(manifest) && Files.size(manifest) < floor.manifestBytes()) {
             return Optional.of(
-                    "file %s has %d of its %d bytes"
+                    "file %s has %s of its %s bytes"
                             .formatted(manifestName, Files.size(manifest), floor.manifestBytes()));
         }
         try (RocksLog entries = RocksLog.openReadOnly(log)) {
@@ -81,7 +81,7 @@ final class LogCheck {
             throws RocksDBException {
         return log.sequence() < floor.sequence()
                 ? Optional.of(
-                        "it has %d of its %d writes, so a *.log file was deleted or shortened"
+                        "it has %s of its %s writes, so a *.log file was deleted or shortened"
                                 .formatted(log.sequence(), floor.sequence()))
                 : Optional.empty();
     }
@@ -90,7 +90,7 @@ final class LogCheck {
     static Optional<String> findGap(Path root, RocksLog log) throws IOException, RocksDBException {
         long snapshot = SnapshotDirectory.newestIndex(root.resolve(DataDirectory.SNAPSHOT));
         return log.firstMissingAfter(snapshot).stream()
-                .mapToObj("entry %d is missing"::formatted)
+                .mapToObj("entry %s is missing"::formatted)
                 .findFirst();
     }
 }

@@ -145,7 +145,7 @@ public record SavedState(
             String text = damage.get().replace(scratch.toString(), DataDirectory.LOG_DIRECTORY);
             saved =
                     saved.withDamage(
-                            "the log after entry %d: %s".formatted(snapshot.lastIndex(), text));
+                            "the log after entry %s: %s".formatted(snapshot.lastIndex(), text));
         }
         return snapshot.lastIndex() > 0 && snapshot.lastTerm() == 0
                 ? saved.withDamage("the snapshot's metadata is unreadable")
@@ -173,7 +173,7 @@ public record SavedState(
                 new SavedState(
                         machine.snapshot(), index, term, snapshot.lastWritten(), snapshot.damage());
         return index < last
-                ? saved.withDamage("entry %d of the log is missing".formatted(index + 1))
+                ? saved.withDamage("entry %s of the log is missing".formatted(index + 1))
                 : saved;
     }
 

@@ -119,7 +119,7 @@ final class WalCheck {
             OptionalLong damage = check.damage(hasLaterRecords);
             if (damage.isPresent()) {
                 String message =
-                        "file %s is damaged at byte %d"
+                        "file %s is damaged at byte %s"
                                 .formatted(file.getFileName(), damage.getAsLong());
                 return new Result(Optional.of(message), Map.of(), false);
             }

@@ -184,7 +184,7 @@ public final class NettyRpcServer implements RpcServer {
     private void admit(Channel channel) {
         if (!limit.admit(channel, System.nanoTime())) {
             CloseOnError.CONNECTION_LOG.close(
-                    channel, "%d connections are already open".formatted(MAX_CONNECTIONS));
+                    channel, "%s connections are already open".formatted(MAX_CONNECTIONS));
             return;
         }
         connections.add(channel);

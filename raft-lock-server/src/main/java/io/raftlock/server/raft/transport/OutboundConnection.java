@@ -225,7 +225,7 @@ final class OutboundConnection extends SimpleChannelInboundHandler<Frame> {
         for (OutboundCall call : overdueCalls) {
             call.fail(
                     new InvokeTimeoutException(
-                            "%s to %s had no answer in %d ms"
+                            "%s to %s had no answer in %s ms"
                                     .formatted(call.type(), link.peer(), call.timeoutMillis())));
         }
     }
