@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbPoolDataSource;
 
 import java.sql.Connection;
@@ -160,6 +161,21 @@ class LostTransactionIT extends GuardedPurse {
     }
 
     @Test
+    void aFailoverDriverDoesNotReconnectAfterAnAbort() throws Exception {
+        open(Database.MARIADB::connect);
+        String url = Database.MARIADB.url().replace("mariadb:", "mariadb:sequential:");
+        Connection physical = closeLater(DriverManager.getConnection(url));
+        SqlConsumer work =
+                used -> {
+                    addCoin(used);
+                    loseLock();
+                    assertThat(addCoinElsewhere()).succeedsWithin(BOUND);
+                };
+        assertThatThrownBy(() -> run(physical, work)).isInstanceOf(LockLostException.class);
+        assertThat(physical.isClosed()).isTrue();
+    }
+
+    @Test
     void mariaDbsOwnPoolDoesNotLendOutAnAbortedConnection() throws Exception {
         open(Database.MARIADB::connect);
         try (MariaDbPoolDataSource pool =
@@ -228,7 +244,8 @@ class LostTransactionIT extends GuardedPurse {
             assertThat(failure)
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("may have been committed")
-                    .cause()
+                    .hasNoCause();
+            assertThat(failure.getSuppressed()[0])
                     .isInstanceOfAny(SQLException.class, ArithmeticException.class);
         }
         assertThat(coins()).isEqualTo(2);
@@ -250,8 +267,9 @@ class LostTransactionIT extends GuardedPurse {
         assertThat(coins()).isOne();
     }
 
-    @Test
-    void aDeadlockIsNotTakenForACommit() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeadlockNeitherLooksLikeACommitNorHidesOne(boolean commits) throws Exception {
         open(Database.MARIADB::connect);
         // InnoDB rolls back the smaller transaction.
         Connection rival = begin();
@@ -260,8 +278,8 @@ class LostTransactionIT extends GuardedPurse {
         Throwable failure =
                 failureOf(
                         used -> {
-                            // As far as its text tells, this could commit.
-                            Database.execute(used, "DO 1", first);
+                            // As far as their text tells, both could commit.
+                            Database.execute(used, commits ? "COMMIT" : "DO 1", first);
                             FutureTask<Boolean> _ =
                                     inThread(
                                             () -> {
@@ -270,6 +288,10 @@ class LostTransactionIT extends GuardedPurse {
                                             });
                             Database.execute(used, "DELETE FROM " + purse + " WHERE id = 2");
                         });
+        if (commits) {
+            assertThat(failure).isInstanceOf(IllegalStateException.class);
+            failure = failure.getSuppressed()[0];
+        }
         assertThat(failure)
                 .isInstanceOfSatisfying(
                         SQLException.class,

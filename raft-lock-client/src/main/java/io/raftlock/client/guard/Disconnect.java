@@ -29,7 +29,26 @@ final class Disconnect {
     /** With any other executor, a pool could lend an aborted connection out first. */
     private static final Executor DIRECT = Runnable::run;
 
-    private Disconnect() {}
+    private final Connection connection;
+
+    /**
+     * A pool's proxy lets go of this once a call has failed, even if a statement still waits on it.
+     */
+    private Connection physical;
+
+    /** MariaDB's own connection, or null with other drivers. */
+    private @Nullable Object mariaDb;
+
+    Disconnect(Connection connection) {
+        this.connection = connection;
+        this.physical = connection;
+        try {
+            physical = connection.unwrap(Connection.class);
+            mariaDb = Drivers.unwrap(connection, MARIADB).orElse(null);
+        } catch (SQLException | RuntimeException closed) {
+            // Then the pool has given up on it already.
+        }
+    }
 
     /**
      * Runs a step that waits for the database, and returns its result unless it fails or is slow.
@@ -61,24 +80,21 @@ final class Disconnect {
      *
      * @param running the statement, if it is known. Only MariaDB's driver needs none
      */
-    static void cancel(Connection connection, @Nullable Statement running)
-            throws SQLException, ReflectiveOperationException {
-        Optional<Object> mariaDb = Drivers.unwrap(connection, MARIADB);
-        if (mariaDb.isPresent()) {
-            mariaDb.get().getClass().getMethod("cancelCurrentQuery").invoke(mariaDb.get());
+    void cancel(@Nullable Statement running) throws SQLException, ReflectiveOperationException {
+        if (mariaDb != null) {
+            mariaDb.getClass().getMethod("cancelCurrentQuery").invoke(mariaDb);
         } else if (running != null) {
             running.cancel();
         }
     }
 
-    /** Ends a connection and its transaction, so that no pool lends it out again. */
-    static void discard(Connection connection) {
+    /** Ends the connection and its transaction, so that no pool lends it out again. */
+    void discard() {
         try {
-            Optional<Object> mariaDb = Drivers.unwrap(connection, MARIADB);
-            if (mariaDb.isPresent()) {
-                abortMariaDb(mariaDb.get());
+            if (mariaDb != null) {
+                abortMariaDb(mariaDb);
             } else {
-                connection.abort(DIRECT);
+                physical.abort(DIRECT);
             }
         } catch (SQLException
                 | IOException
@@ -104,18 +120,21 @@ final class Disconnect {
         Method getClient = connection.getClass().getMethod("getClient");
         Method abort = getClient.getReturnType().getMethod("abort", Executor.class);
         Object client = getClient.invoke(connection);
-        Optional<Boolean> done =
-                briefly(
-                        () -> {
-                            abort.invoke(client, DIRECT);
-                            return true;
-                        });
         // With a failover URL, the client stands for the one that is connected.
-        if (done.isEmpty()
-                && field(field(client, "currentClient").orElse(client), "socket").orElse(null)
-                        instanceof Socket socket) {
+        Object connected = field(client, "currentClient").orElse(client);
+        if (briefly(() -> call(abort, client, DIRECT)).isEmpty()
+                && field(connected, "socket").orElse(null) instanceof Socket socket) {
             socket.close();
         }
+        // Or it would reconnect for the work's next statement.
+        Method close = getClient.getReturnType().getMethod("close");
+        Optional<Boolean> _ = briefly(() -> call(close, client));
+    }
+
+    private static boolean call(Method method, Object receiver, Object... arguments)
+            throws ReflectiveOperationException {
+        method.invoke(receiver, arguments);
+        return true;
     }
 
     private static Optional<Object> field(Object owner, String name) throws IllegalAccessException {

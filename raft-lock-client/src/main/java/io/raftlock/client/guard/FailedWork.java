@@ -1,6 +1,5 @@
 package io.raftlock.client.guard;
 
-import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.OutcomeUnknownException;
 import io.raftlock.client.internal.bridge.ApiAccess;
@@ -8,17 +7,8 @@ import io.raftlock.client.internal.bridge.ApiAccess;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/**
- * A guarded transaction that has failed before its commit, and is about to be rolled back.
- *
- * @param fence any one of its fences
- */
-record FailedWork(
-        LimitedTransaction transaction,
-        WorkConnection view,
-        LockFence fence,
-        FencingToken token,
-        String lockName) {
+/** A guarded transaction that has failed before its commit, and is about to be rolled back. */
+record FailedWork(LimitedTransaction transaction, WorkConnection view, String lockName) {
 
     /** Throws if the failure hides what the caller needs to know. */
     void throwIfMisleading(Exception failure) throws SQLException {
@@ -61,23 +51,14 @@ record FailedWork(
                 || (fate == TransactionMark.Fate.ENDED && !hasConflict)) {
             throw LimitedTransaction.ended(failure);
         }
-        if (view.mayHaveCommitted() && !(hasConflict && isFenceRolledBack())) {
+        if (view.mayHaveCommitted() && !(hasConflict && fate == TransactionMark.Fate.ROLLED_BACK)) {
             RuntimeException unknown =
                     ApiAccess.get()
                             .outcomeUnknown(
                                     "the transaction under the lock \"%s\" has failed after a statement that can commit by itself, so part of the work may have been committed: check the data before you repeat the work"
                                             .formatted(lockName));
-            unknown.initCause(failure);
+            unknown.addSuppressed(failure);
             throw unknown;
-        }
-    }
-
-    /** Each call has a new token, so a commit would have stored it. */
-    private boolean isFenceRolledBack() {
-        try {
-            return fence.committedToken() < token.value();
-        } catch (SQLException disconnected) {
-            return false;
         }
     }
 }

@@ -163,8 +163,7 @@ final class GuardedTransaction {
                 prepareCommit(transaction, fences, token);
             } catch (Exception failure) {
                 prepareRollback(transaction);
-                new FailedWork(transaction, view, fences.getFirst(), token, lock.name())
-                        .throwIfMisleading(failure);
+                new FailedWork(transaction, view, lock.name()).throwIfMisleading(failure);
                 throw failure;
             }
             commit(connection);
@@ -290,7 +289,7 @@ final class GuardedTransaction {
         transaction.disarm();
         if (!isCommitted && connection.isClosed()) {
             // Makes sure that a pool has noticed.
-            Disconnect.discard(connection);
+            new Disconnect(connection).discard();
             return;
         }
         try {
@@ -299,7 +298,7 @@ final class GuardedTransaction {
             }
             connection.setAutoCommit(wasAutoCommit);
         } catch (SQLException | RuntimeException failure) {
-            Disconnect.discard(connection);
+            new Disconnect(connection).discard();
             throw failure;
         }
     }

@@ -152,7 +152,7 @@ public final class LimitedTransaction implements AutoCloseable {
         long startNanos = System.nanoTime();
         while (true) {
             try {
-                return guard.apply(connection);
+                return mark.witnessing(guard);
             } catch (SQLException failure) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
                 if (idleLimitNanos == null
@@ -201,10 +201,15 @@ public final class LimitedTransaction implements AutoCloseable {
         return hasFailedVerification;
     }
 
-    static IllegalStateException ended(@Nullable Throwable cause) {
-        return new IllegalStateException(
-                "the guarded transaction ended before its work did, so part of the work may have been committed: do not send COMMIT, ROLLBACK or DDL in it, and do not ignore SQL errors",
-                cause);
+    /** The work's failure is not the cause, because retries look at causes. */
+    static IllegalStateException ended(@Nullable Throwable failure) {
+        IllegalStateException ended =
+                new IllegalStateException(
+                        "the guarded transaction ended before its work did, so part of the work may have been committed: do not send COMMIT, ROLLBACK or DDL in it, and do not ignore SQL errors");
+        if (failure != null) {
+            ended.addSuppressed(failure);
+        }
+        return ended;
     }
 
     /**
@@ -288,7 +293,7 @@ public final class LimitedTransaction implements AutoCloseable {
     public boolean discardIfLost() {
         boolean isAtRisk = product == Product.POSTGRESQL && abort.loss() != null;
         if (isAtRisk) {
-            Disconnect.discard(connection);
+            new Disconnect(connection).discard();
         }
         return isAtRisk;
     }
@@ -306,7 +311,7 @@ public final class LimitedTransaction implements AutoCloseable {
                 limits.restore();
             }
         } catch (SQLException | RuntimeException failure) {
-            Disconnect.discard(connection);
+            new Disconnect(connection).discard();
             throw failure;
         }
     }

@@ -88,6 +88,7 @@ final class LockFence {
             stored = upsert();
         }
         requireToken(stored.isPresent() ? stored : column.read(wait, key));
+        TransactionMark.fenceRaised(token, column, key);
     }
 
     /** Returns the stored token, if the database reports it. */
@@ -137,11 +138,6 @@ final class LockFence {
         key.bind(upsert, 1);
         upsert.setLong(2, token.value());
         upsert.setLong(3, raiseTo);
-    }
-
-    /** Returns the token that is committed, once this holder's transaction has ended. */
-    long committedToken() throws SQLException {
-        return column.readSnapshot(connection, key).orElse(0);
     }
 
     /**

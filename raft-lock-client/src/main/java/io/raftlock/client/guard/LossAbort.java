@@ -86,14 +86,15 @@ final class LossAbort {
             if (!isDisarmed && !hasAborted) {
                 hasAborted = true;
                 Statement statement = running;
+                Disconnect disconnect = new Disconnect(connection);
                 // Afterwards, nobody can tell whether the work has committed by itself.
                 Disconnect.briefly(
                                 () -> {
-                                    Disconnect.cancel(connection, statement);
+                                    disconnect.cancel(statement);
                                     return mark.fate();
                                 })
                         .ifPresent(found -> fate = found);
-                Disconnect.discard(connection);
+                disconnect.discard();
             }
         } finally {
             lock.unlock();

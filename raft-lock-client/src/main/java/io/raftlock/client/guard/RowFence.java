@@ -62,6 +62,21 @@ final class RowFence {
     }
 
     boolean raiseFence() throws SQLException {
+        return noted(tryRaiseFence());
+    }
+
+    boolean update(String assignments, @Nullable Object[] values) throws SQLException {
+        return noted(tryUpdate(assignments, values));
+    }
+
+    private boolean noted(boolean isRaised) {
+        if (isRaised) {
+            TransactionMark.fenceRaised(token, fenceColumn, key);
+        }
+        return isRaised;
+    }
+
+    private boolean tryRaiseFence() throws SQLException {
         if (raise(eviction)) {
             return true;
         }
@@ -137,7 +152,7 @@ final class RowFence {
         return fence.equals(OptionalLong.of(token.value()));
     }
 
-    boolean update(String assignments, @Nullable Object[] values) throws SQLException {
+    private boolean tryUpdate(String assignments, @Nullable Object[] values) throws SQLException {
         if (write(assignments, values, eviction) > 0) {
             return true;
         }

@@ -26,6 +26,7 @@ final class SqlErrors {
     private static final int MYSQL_RECORD_HAS_CHANGED = 1020;
     private static final int MYSQL_ROW_TIMEOUT = 1205;
     private static final int MYSQL_LOCK_TABLE_FULL = 1206;
+    private static final int MYSQL_DEADLOCK = 1213;
 
     private static final int MAX_CAUSES = 20;
 
@@ -58,8 +59,12 @@ final class SqlErrors {
     }
 
     private static boolean isConflict(SQLException error) {
-        int code = error.getErrorCode();
         return String.valueOf(error.getSQLState()).startsWith("40")
+                || isConflictOfMySql(error.getErrorCode());
+    }
+
+    static boolean isConflictOfMySql(int code) {
+        return code == MYSQL_DEADLOCK
                 || code == MYSQL_RECORD_HAS_CHANGED
                 || code == MYSQL_ROW_TIMEOUT
                 || code == MYSQL_LOCK_TABLE_FULL;

@@ -1,5 +1,9 @@
 package io.raftlock.client.guard;
 
+import io.raftlock.client.FencingToken;
+import io.raftlock.client.internal.hold.Hold;
+import io.raftlock.client.internal.hold.IssuedTokens;
+
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -18,13 +22,12 @@ final class TransactionMark {
     static final String H2_ID = "SELECT TRANSACTION_ID()";
 
     private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
-    private static final int MYSQL_DEADLOCK = 1213;
 
     /** What has become of the marked transaction, before its owner ends it. */
     enum Fate {
         /** Still open, so nothing was committed. */
         OPEN,
-        /** Rolled back, or the last transaction was, so only SQL text can have committed. */
+        /** Rolled back. Later statements may still have been committed with SQL text. */
         ROLLED_BACK,
         COMMITTED,
         /** Committed or rolled back: the database does not tell which. */
@@ -33,14 +36,33 @@ final class TransactionMark {
         UNKNOWN
     }
 
+    /** The mark of the transaction whose guard is running on this thread. */
+    private static final ScopedValue<TransactionMark> GUARDING = ScopedValue.newInstance();
+
+    /** A fence that has this token only if the transaction has committed. */
+    private record Witness(TokenColumn column, RowKey key, long token) {}
+
     private final Connection connection;
     private final Product product;
     private volatile boolean hasSavepoint;
     private volatile @Nullable String id;
+    private volatile @Nullable Witness witness;
 
     TransactionMark(Connection connection, Product product) {
         this.connection = connection;
         this.product = product;
+    }
+
+    /** Calls a guard, whose fence can later tell a commit from a rollback. */
+    <T extends @Nullable Object> T witnessing(TableGuard.SqlFunction<T> guard) throws SQLException {
+        return ScopedValue.where(GUARDING, this).call(() -> guard.apply(connection));
+    }
+
+    /** Notes a raised fence. Only a hold's first cannot have had its token before. */
+    static void fenceRaised(FencingToken token, TokenColumn column, RowKey key) {
+        if (IssuedTokens.find(token).filter(Hold::noteFence).isPresent() && GUARDING.isBound()) {
+            GUARDING.get().witness = new Witness(column, key, token.value());
+        }
     }
 
     /** Spares {@link #set} its query, with an id that another statement has returned. */
@@ -98,20 +120,27 @@ final class TransactionMark {
             if (product == Product.POSTGRESQL && marked != null) {
                 return postgreSqlFate("SELECT txid_status(" + Long.parseLong(marked) + ")");
             }
-            boolean isDeadlockVictim = hasSavepoint && wasLastErrorADeadlock();
+            boolean hadConflict = hasSavepoint && wasLastErrorAConflict();
             if (isCurrent()) {
                 return Fate.OPEN;
             }
-            return isDeadlockVictim ? Fate.ROLLED_BACK : Fate.ENDED;
+            Witness fence = witness;
+            if (fence != null) {
+                long stored = fence.column.readSnapshot(connection, fence.key).orElse(0);
+                if (stored >= fence.token) {
+                    return stored == fence.token ? Fate.COMMITTED : Fate.ENDED;
+                }
+            }
+            return hadConflict ? Fate.ROLLED_BACK : Fate.ENDED;
         } catch (SQLException disconnected) {
             return Fate.UNKNOWN;
         }
     }
 
-    private boolean wasLastErrorADeadlock() throws SQLException {
+    private boolean wasLastErrorAConflict() throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet errors = statement.executeQuery("SHOW ERRORS LIMIT 1")) {
-            return errors.next() && errors.getInt("Code") == MYSQL_DEADLOCK;
+            return errors.next() && SqlErrors.isConflictOfMySql(errors.getInt("Code"));
         }
     }
 

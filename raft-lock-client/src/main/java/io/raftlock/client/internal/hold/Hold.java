@@ -76,6 +76,9 @@ public final class Hold {
     /** Whether {@link IssuedTokens} has this hold. */
     private volatile boolean isListed;
 
+    /** Whether a guard has stored this hold's token. */
+    private volatile boolean hasRaisedFence;
+
     /** Whether the hold has ever had a deadline. */
     private volatile boolean wasLimited;
 
@@ -259,6 +262,13 @@ public final class Hold {
             isListed = true;
         }
         return issued;
+    }
+
+    /** Notes that a guard has stored the token, and returns whether that is the first time. */
+    public boolean noteFence() {
+        boolean isFirst = !hasRaisedFence;
+        hasRaisedFence = true;
+        return isFirst;
     }
 
     /** Returns the work that a loss of this hold stops. */
