@@ -90,7 +90,7 @@ metadata:
     app.kubernetes.io/instance: raft-lock
     app.kubernetes.io/version: "0.7.0"
   annotations:
-    checksum/pod: "00779b6ed66f8656e42541765225ad3ace87c50397d96fe8049cd133f3f3afda"
+    checksum/pod: "d53541da927cf333af648230dc640d3a064d1076e7f0e2e5b8c03d8f92c859c6"
 spec:
   serviceName: raft-lock
   replicas: 3
