@@ -91,7 +91,8 @@ class FrozenSellerIT {
                 freezes++;
                 sellOnBoth();
             }
-            assertThat(freezes).isGreaterThan(12 / stride);
+            // Setting the time limit is a step of its own.
+            assertThat(freezes).isGreaterThan((hasTimeLimit ? 12 : 11) / stride);
             while (!answers.containsValue(Answer.SOLD_OUT) && lastOrder < 2 * ITEMS) {
                 sellOnBoth();
             }
