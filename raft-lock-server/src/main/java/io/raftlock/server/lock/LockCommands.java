@@ -243,7 +243,7 @@ final class LockCommands {
             return new Outcome.Refused(ErrorCode.NOT_HOLDER);
         }
         if (hold.claim().ticket() != 0 && !hold.hasDeadline()) {
-            // After a long wait, the client trades its old ticket for a current token.
+            // After a long wait, a client of 0.6.0 trades its ticket for a current token.
             long token = claims.tokenAt(position);
             locks.replace(hold, new Grant(hold.claim(), token, hold.sinceMillis(), 0));
             return new Outcome.Granted(token, 0);

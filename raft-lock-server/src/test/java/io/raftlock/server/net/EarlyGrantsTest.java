@@ -122,6 +122,29 @@ class EarlyGrantsTest {
     }
 
     @Test
+    void aTicketThatAnOlderClientRenewsDelaysOnlyThoseWhoWaitAlready() {
+        Client first = holder();
+        Client old = waiter();
+        Client behind = waiter();
+        release(first, heldToken());
+        long ticket = heldToken();
+
+        Response answer = old.ask(new Request.RenewTokens(old.session(), 3, 0, NAME, 1, ticket));
+        long renewed = ((Response.Granted) answer).grant().token();
+        assertThat(renewed).isEqualTo(heldToken()).isGreaterThan(queue().get(0).ticket());
+
+        Client later = waiter();
+        release(old, renewed);
+        assertThat(behind.line().push()).isInstanceOf(Response.Granted.class);
+        assertThat(heldToken()).isGreaterThan(renewed);
+
+        leader.log.delay();
+        release(behind, heldToken());
+        assertThat(later.line().push())
+                .isEqualTo(new Response.GrantedEarly(1, queue().get(0).ticket()));
+    }
+
+    @Test
     void aHeldFormatHasNoTickets() {
         leader = new TestLeader(Snapshot.OLDEST_WRITTEN_FORMAT, Long.MAX_VALUE);
         holder();

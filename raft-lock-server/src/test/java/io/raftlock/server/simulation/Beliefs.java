@@ -171,9 +171,6 @@ final class Beliefs {
             if (grant == null) {
                 return findWait(session);
             }
-            if (world.history.wasRenewed(grant.claim())) {
-                world.count(Feature.RENEWED_TICKET);
-            }
             isFromCache = token != grant.token();
             if (isFromCache) {
                 world.count(Feature.CACHED_TAKE);

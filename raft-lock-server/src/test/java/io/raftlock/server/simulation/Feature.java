@@ -62,7 +62,6 @@ enum Feature {
     // Early hand-over
     EARLY_GRANT,
     RELEASE_BEFORE_GRANT,
-    RENEWED_TICKET,
 
     // Relays
     RELAYED_GRANT,

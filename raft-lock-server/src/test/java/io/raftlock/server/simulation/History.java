@@ -188,10 +188,6 @@ final class History {
         return modelOf(claim.session()).wasReleasedAsWait(claim);
     }
 
-    boolean wasRenewed(Claim claim) {
-        return modelOf(claim.session()).wasRenewed(claim);
-    }
-
     /**
      * Whether its locks are {@linkplain ModelLock#isDue due} to it, or were when its cluster was
      * lost and nobody has them now.

@@ -95,7 +95,6 @@ final class Model {
     private final Map<String, List<Grant>> grantsByMetadata = new HashMap<>();
     private final Map<Long, Claim> byTicket = new HashMap<>();
     private final Set<Claim> releasedAsWaits = new HashSet<>();
-    private final Set<Claim> renewed = new HashSet<>();
     private long grants;
     private long counted;
     private final long epochBase;
@@ -627,7 +626,6 @@ final class Model {
             grantsByMetadata
                     .get(claim.lock().metadata())
                     .replaceAll(each -> each.claim().equals(claim) ? fresh : each);
-            renewed.add(claim);
             return new Outcome.Granted(fresh.token(), 0);
         }
         recalls.askForTokens(claim);
@@ -864,10 +862,6 @@ final class Model {
 
     boolean wasReleasedAsWait(Claim claim) {
         return releasedAsWaits.contains(claim);
-    }
-
-    boolean wasRenewed(Claim claim) {
-        return renewed.contains(claim);
     }
 
     // -- the state that a node has

@@ -1,9 +1,7 @@
 package io.raftlock.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.raftlock.client.guard.HighWaterMarks;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
@@ -182,37 +180,17 @@ class EarlyHandOverTest extends SimulatedClient {
     }
 
     @Test
-    void aLongWaiterWhoseRenewalIsResentDoesNotWaitForTheNextKeepAlive() {
-        loop.advance(Duration.ofMillis(1_100));
-        cluster.responseArrives = (response, push) -> push;
-        server.strangerUnlocks("k");
-        loop.advance(ROUND_TRIP.multipliedBy(2));
-        assertThat(waiter).isNotDone();
-
-        cluster.responseArrives = (response, push) -> true;
-        cluster.requestWaits = Request.RenewTokens.class::isInstance;
-        cluster.cutConnections();
-        loop.advance(Duration.ofMillis(200));
-        cluster.letRequestsGo();
-        loop.advance(ROUND_TRIP.multipliedBy(3));
-        assertThat(valueOf(waiter).token().value()).isGreaterThan(ticket);
+    void aLongWaiterTakesItsEarlyGrant() {
+        loop.advance(Duration.ofMinutes(1));
+        assertThat(grantEarly().token().value()).isEqualTo(ticket);
     }
 
     @Test
-    void aLongWaiterGetsATokenAboveThoseThatAGuardHasForgotten() {
-        HighWaterMarks marks = new HighWaterMarks(1);
-        for (String name : new String[] {"a", "b"}) {
-            marks.check(name, grant(client.lock(name)).token());
-        }
-        push(new Response.GrantedEarly(number, ticket));
-        assertThat(waiter).isNotDone();
-
+    void aLongWaiterKeepsItsTicketAsItsToken() {
+        loop.advance(Duration.ofMinutes(1));
         server.strangerUnlocks("k");
         loop.advance(ROUND_TRIP.multipliedBy(2));
-        LockGrant grant = valueOf(waiter);
-        assertThatNoException().isThrownBy(() -> marks.check("k", grant.token()));
-        grant.releaseAsync();
-        loop.advance(ROUND_TRIP);
-        assertFree("after its release");
+        assertThat(valueOf(waiter).token().value()).isEqualTo(ticket);
+        assertThat(cluster.count(Request.RenewTokens.class)).isZero();
     }
 }

@@ -59,8 +59,7 @@ class HandOffTest extends SimulatedClient {
         assertThat(places).containsExactly(new QueuePosition(1));
         assertThat(server.waiters("k")).isEqualTo(2);
         server.strangerUnlocks("k");
-        // After a long wait, the client renews its ticket.
-        loop.advance(ROUND_TRIP.multipliedBy(2));
+        loop.advance(ROUND_TRIP);
         valueOf(first).releaseAsync();
         loop.advance(ROUND_TRIP);
         server.strangerUnlocks("k");

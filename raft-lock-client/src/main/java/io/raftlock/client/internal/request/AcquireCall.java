@@ -50,7 +50,6 @@ public final class AcquireCall extends NumberedRequest {
     private Stage stage = Stage.REQUESTED;
     private @Nullable CancelCall cancel;
     private int resubmissions;
-    private int firstPosition;
     private boolean hasWarned;
     private long queuedLocallyNanos;
     private @Nullable Hold readHold;
@@ -359,16 +358,6 @@ public final class AcquireCall extends NumberedRequest {
         } else {
             endAfterTimeout();
         }
-    }
-
-    /** Notes the position at which the acquire has joined the cluster's queue. */
-    public void queuedAt(int position) {
-        firstPosition = position;
-    }
-
-    /** Returns that position, from 1. */
-    public int firstPosition() {
-        return firstPosition;
     }
 
     /** Called when the acquire is queued because the lock is held. */

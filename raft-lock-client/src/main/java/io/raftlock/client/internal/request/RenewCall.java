@@ -1,40 +1,30 @@
 package io.raftlock.client.internal.request;
 
-import io.raftlock.protocol.LockName;
+import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.protocol.Request;
-import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
 
-import java.util.function.Consumer;
-
-/**
- * Requests newer fencing tokens for a hold: a range for a cached lock, or one in place of an old
- * ticket.
- */
+/** Requests the next range of fencing tokens for further uses of a cached lock. */
 public final class RenewCall extends NumberedRequest {
-    private final LockName name;
-    private final long owner;
-    private final long token;
-    private final Consumer<Response> onResponse;
+    private final Hold clusterHold;
 
-    /**
-     * Creates the request for the hold with this owner and token in the cluster.
-     *
-     * @param onResponse receives the grant or the refusal
-     */
-    public RenewCall(LockName name, long owner, long token, Consumer<Response> onResponse) {
-        this.name = name;
-        this.owner = owner;
-        this.token = token;
-        this.onResponse = onResponse;
+    public RenewCall(Hold clusterHold) {
+        this.clusterHold = clusterHold;
     }
 
-    public void complete(Response response) {
-        onResponse.accept(response);
+    /** Returns the hold that the cluster granted, which spans all uses of the cached lock. */
+    public Hold granted() {
+        return clusterHold;
     }
 
     @Override
     Request toRequest(SessionId session, long answeredUpTo) {
-        return new Request.RenewTokens(session, number(), answeredUpTo, name, owner, token);
+        return new Request.RenewTokens(
+                session,
+                number(),
+                answeredUpTo,
+                clusterHold.name(),
+                clusterHold.owner(),
+                clusterHold.token().value());
     }
 }

@@ -82,9 +82,6 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         /** Called when an acquire is queued in the cluster. */
         void queued(ClientSession session);
 
-        /** Sends a keep-alive now, whose answer tells what has become of the queued acquires. */
-        void poll(ClientSession session);
-
         /** Called when a hold is lost, which its owner may not have noticed yet. */
         void holdLost(Hold hold);
 
@@ -276,10 +273,6 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
             sender.submitUrgent(call);
         }
         holds.provisional().settle(call.hold().number());
-    }
-
-    void poll() {
-        keeper.poll(this);
     }
 
     /** Releases a hold that the client itself gives up, and ignores the outcome. */

@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop. */
+/**
+ * Sends the keep-alives of a session, more often while calls wait for locks. Owned by the loop.
+ *
+ * <p>Keep-alives bypass the request window, and each may ask about thousands of waits. So only the
+ * timer and a new connection send them unconditionally. Every other reason is a {@link #poll}.
+ */
 final class KeepAlives {
     /**
      * The number of keep-alives per TTL while no acquire is queued. A session is reported as
@@ -41,6 +46,14 @@ final class KeepAlives {
     private long periodNanos;
     private long periodWhileQueuedNanos;
 
+    private long sentCount;
+
+    /** Whether the keep-alive that was sent last is unanswered. */
+    private boolean isAnswerAwaited;
+
+    /** Whether a poll has been requested since the last keep-alive was sent. */
+    private boolean isPollPending;
+
     KeepAlives(Loop loop, LeaderLink link, ClientSession.Keeper keeper, LongWaits longWaits) {
         this.loop = loop;
         this.link = link;
@@ -63,6 +76,8 @@ final class KeepAlives {
 
     void stop() {
         timer.cancel();
+        isAnswerAwaited = false;
+        isPollPending = false;
     }
 
     /** Brings the next keep-alive forward, if necessary, when a call is queued. */
@@ -90,20 +105,36 @@ final class KeepAlives {
                 loop.schedule(
                         () -> {
                             schedule(session);
-                            send(session);
+                            send(session, _ -> warnOfAbandonedHoldsAndLongWaits(session));
                         },
                         delayNanos);
     }
 
     /**
-     * Sends a keep-alive now, if the session is open and has a connection. It need not wait for the
-     * answer to Attach, because a node handles the two in order.
+     * Sends the first keep-alive on a new connection. It need not wait for the answer to Attach,
+     * because a node handles the two in order.
      */
-    void send(ClientSession session) {
+    void linkUp(ClientSession session) {
+        send(session, _ -> {});
+    }
+
+    /**
+     * Sends a keep-alive as soon as the previous one is answered. All polls until then share it. If
+     * that answer is lost, the timer or the next connection sends it.
+     */
+    void poll(ClientSession session) {
+        if (isAnswerAwaited) {
+            isPollPending = true;
+        } else {
+            send(session, _ -> {});
+        }
+    }
+
+    private void send(ClientSession session, Consumer<Response.KeptAlive> onKeptAlive) {
         sendKeepAlive(
                 session,
                 session.isAttached() ? session.acquires().nextNumbersToPoll() : List.of(),
-                keptAlive -> warnOfAbandonedHoldsAndLongWaits(session));
+                onKeptAlive);
     }
 
     /**
@@ -112,13 +143,7 @@ final class KeepAlives {
      */
     void catchUp(ClientSession session) {
         List<List<Long>> pages = session.limits().pages(session.acquires().allNumbersToPoll());
-        sendKeepAlive(
-                session,
-                pages.get(0),
-                keptAlive -> {
-                    warnOfAbandonedHoldsAndLongWaits(session);
-                    pollHoldsIfTruncated(session, keptAlive);
-                });
+        sendKeepAlive(session, pages.get(0), answer -> pollHoldsIfTruncated(session, answer));
         sendPages(session, pages.subList(1, pages.size()));
     }
 
@@ -148,6 +173,9 @@ final class KeepAlives {
         if (id == null || session.endReason() != null || !link.isUp()) {
             return;
         }
+        long sequence = ++sentCount;
+        isAnswerAwaited = true;
+        isPollPending = false;
         link.send(
                 new Request.KeepAlive(id, numbers, session.isCaughtUp()),
                 (response, sentNanos) -> {
@@ -157,6 +185,12 @@ final class KeepAlives {
                     } else if (response instanceof Response.Refused refused
                             && refused.code() == ErrorCode.SESSION_EXPIRED) {
                         keeper.lost(session, LossReason.SESSION_EXPIRED, refused.message());
+                    }
+                    if (sequence == sentCount) {
+                        isAnswerAwaited = false;
+                        if (isPollPending) {
+                            poll(session);
+                        }
                     }
                 });
     }

@@ -143,13 +143,7 @@ public final class LockCache implements CachedLock.Owner {
     @Override
     public void renew(CachedLock lock) {
         if (byNumber.containsKey(lock.granted().number())) {
-            Hold hold = lock.granted();
-            RenewCall call =
-                    new RenewCall(
-                            hold.name(),
-                            hold.owner(),
-                            hold.token().value(),
-                            answer -> renewed(hold, answer));
+            RenewCall call = new RenewCall(lock.granted());
             call.join(session);
             sender.submitUrgent(call);
         }
@@ -180,7 +174,7 @@ public final class LockCache implements CachedLock.Owner {
     /**
      * Handles the response to a request for more tokens. Without new tokens, the lock is evicted.
      */
-    private void renewed(Hold clusterHold, Response answer) {
+    void renewed(Hold clusterHold, Response answer) {
         CachedLock lock = byNumber.get(clusterHold.number());
         if (lock != null
                 && answer instanceof Response.Granted renewal

@@ -56,7 +56,6 @@ final class SessionAcquires {
     private final Map<Long, AcquireCall> queue = new LinkedHashMap<>();
 
     private final Upgrades upgrades = new Upgrades();
-    private final TicketRenewals renewals;
 
     /**
      * Unsent acquires that are waiting for a retry delay to pass or for earlier releases to finish.
@@ -76,7 +75,6 @@ final class SessionAcquires {
         this.holds = holds;
         this.asyncReleases = asyncReleases;
         this.callbacks = callbacks;
-        renewals = new TicketRenewals(session, loop, sender, this::granted);
     }
 
     void submit(AcquireCall call) {
@@ -232,7 +230,6 @@ final class SessionAcquires {
     /** Handles the response that the acquire was queued. */
     void queued(AcquireCall call, Response.Queued answer) {
         call.stage(AcquireCall.Stage.QUEUED);
-        call.queuedAt(answer.position());
         queue.put(call.number(), call);
         sender.settle(call);
         IntConsumer onProgress = call.options().onProgress;
@@ -244,29 +241,20 @@ final class SessionAcquires {
     }
 
     /**
-     * Handles a grant. The same grant may arrive repeatedly: in the acquire's response, in a
-     * message pushed by the leader, or in a keep-alive response.
+     * Handles a grant that is not committed yet. If it is passed over, the committed one follows.
      */
-    void granted(AcquireCall call, Response.Grant grant) {
-        if (renewals.accept(call, grant)) {
-            deliver(call, grant);
+    void grantedEarly(AcquireCall call, long token) {
+        if (call.isMarked() && !call.promise().isSettled() && !sender.isAtDeposedLeader()) {
+            holds.provisional().add(call.number(), call.owner());
+            granted(call, new Response.Grant(call.number(), token, 0));
         }
     }
 
     /**
-     * Handles a grant that is not committed yet. If it is passed over, the committed one follows.
+     * Handles a grant. The same grant may arrive repeatedly: in the acquire's response, in a
+     * message pushed by the leader, or in a keep-alive response.
      */
-    void grantedEarly(AcquireCall call, long token) {
-        if (call.isMarked()
-                && !call.promise().isSettled()
-                && !renewals.isTicketOld(call)
-                && !sender.isAtDeposedLeader()) {
-            holds.provisional().add(call.number(), call.owner());
-            deliver(call, new Response.Grant(call.number(), token, 0));
-        }
-    }
-
-    private void deliver(AcquireCall call, Response.Grant grant) {
+    void granted(AcquireCall call, Response.Grant grant) {
         call.stage(AcquireCall.Stage.HELD);
         stopTracking(call);
         if (failIfReadHoldEnded(call)) {
@@ -417,7 +405,6 @@ final class SessionAcquires {
 
     private void stopTracking(AcquireCall call) {
         queue.remove(call.number());
-        renewals.forget(call);
         sender.settle(call);
     }
 

@@ -146,7 +146,7 @@ final class SessionAnswers {
             command.promise().complete(response);
         } else if (request instanceof RenewCall renew) {
             sender.settle(renew);
-            renew.complete(response);
+            holds.cache().renewed(renew.granted(), response);
         }
     }
 

@@ -296,7 +296,7 @@ public final class SessionKeeper
         ClientSession current = session;
         if (current != null) {
             opener.start(current);
-            keepAlives.send(current);
+            keepAlives.linkUp(current);
         } else {
             owner.served();
             connectionWatch.probeForLeader(describeCalls::start);
@@ -381,7 +381,7 @@ public final class SessionKeeper
         }
         link.confirmLeader();
         connectionWatch.serviceRestored();
-        current.attached(() -> keepAlives.send(current));
+        current.attached(() -> keepAlives.poll(current));
         keepAlives.catchUp(current);
     }
 
@@ -431,11 +431,6 @@ public final class SessionKeeper
     @Override
     public void queued(ClientSession current) {
         keepAlives.onAcquireQueued(current);
-    }
-
-    @Override
-    public void poll(ClientSession current) {
-        keepAlives.send(current);
     }
 
     @Override
@@ -499,7 +494,7 @@ public final class SessionKeeper
         if (response instanceof Response.Recall recall && recall.graceMillis() > 0) {
             // The recall may have been delayed in transit. Send a keep-alive, whose response shows
             // how much of the revocation grace period remains.
-            keepAlives.send(current);
+            keepAlives.poll(current);
         }
     }
 
