@@ -2,10 +2,14 @@ package io.raftlock.client;
 
 import io.raftlock.client.internal.base.OptionValues;
 import io.raftlock.client.internal.bridge.ApiAccess;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -34,6 +38,12 @@ final class PackageAccess extends ApiAccess {
         return maxWait == null
                 ? task.runAfter(lock.acquireAsync(options))
                 : task.runWithin(lock, maxWait, options);
+    }
+
+    @Override
+    public <T extends Response> Optional<T> inspect(
+            RaftLockClient client, LockName name, Request request, Class<T> responseType) {
+        return client.queries().inspect(name, request, responseType);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.raftlock.client.internal.bridge.ClientTracing;
 import io.raftlock.client.internal.bridge.MicrometerMetrics;
 import io.raftlock.client.internal.bridge.MicrometerTracing;
 import io.raftlock.client.internal.bridge.Platform;
+import io.raftlock.client.internal.calls.Queries;
 import io.raftlock.client.internal.link.Endpoints;
 import io.raftlock.client.internal.locks.ClusterStripedLock;
 import io.raftlock.client.internal.locks.Locks;
@@ -271,6 +272,10 @@ public final class RaftLockClient implements AutoCloseable {
      */
     public Duration ping(Duration timeout) {
         return core.queries().ping(Durations.requirePositive(timeout, "timeout"));
+    }
+
+    Queries queries() {
+        return core.queries();
     }
 
     /** Returns the id of the session, as in the nodes' logs, or empty if none is open. */

@@ -1,6 +1,7 @@
 package io.raftlock.client.guard;
 
 import io.raftlock.client.FencingToken;
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.protocol.LockName;
 
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,15 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 
 /**
  * Rejects stale fencing tokens in a service that receives a token with each request. The highest
- * token seen for each lock, called the lock's <em>mark</em>, is kept in memory. Safe for use by
+ * token accepted for each lock, called the lock's <em>mark</em>, is kept in memory. Safe for use by
  * several threads.
  *
  * <pre>{@code
+ * HighWaterMarks marks = new HighWaterMarks(client);
  * long balance = marks.call(read.lockName(), read.token(), () -> load(read));
  * marks.run(write.lockName(), write.token(), () -> store(write));
  * }</pre>
@@ -26,113 +29,138 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Guard a holder's reads as well as its writes. Otherwise an earlier holder can still write
  * between this holder's read and its write, and that update is lost.
  *
- * <p>The marks are lost when the process exits. Where several processes serve the requests, or the
- * data outlives them, guard the data in its database.
+ * <p>A lock has no mark when it is new, after a restart, and when its mark was the least recently
+ * used of too many. The guard then asks the cluster, and accepts only the token of a current
+ * holder. That call waits as {@link RaftLockClient#describe} does, and needs the right {@code
+ * inspect}. If the cluster cannot vouch for the token, the call throws {@link
+ * UnverifiedTokenException}. So callers must hold the lock until their request is answered, and
+ * must not cache it.
  *
- * <p>The number of marks is limited. When there are too many, the least recently used mark is
- * forgotten, and its value becomes the minimum token for every lock that has no mark. A stale token
- * is therefore never accepted. A valid token can be rejected, but only if its lock has no mark,
- * because the lock is new to this instance or its mark has been forgotten. The token's holder must
- * then acquire the lock from the cluster again. If the holder's client caches the lock, the holder
- * must first return it to the cluster by using it once with a {@code cacheFor} of zero.
- *
- * <p>Use one instance per cluster, because tokens of different clusters cannot be compared.
+ * <p>All requests for the same data must go through one instance. Where several processes serve
+ * them, guard the data in its database.
  */
 public final class HighWaterMarks {
     private static final int DEFAULT_LIMIT = 100_000;
 
-    private final int limit;
-    private final Map<String, Mark> marks = new HashMap<>();
+    /** Returns only if the token belongs to a current holder of the lock. */
+    private final BiConsumer<LockName, FencingToken> requireHolder;
 
-    /** The marks retained between calls, least recently accepted first. */
+    private final int limit;
+
+    /** The marks that are retained or pinned. */
+    private final Map<LockName, Mark> marks = new HashMap<>();
+
+    /** The marks retained between calls, least recently used first. All of them are set. */
     private final SequencedSet<Mark> retainedMarks = new LinkedHashSet<>();
 
-    /** The highest of all forgotten marks, at which the mark of an unknown lock starts. */
-    private long highestForgotten;
-
-    /** Creates an instance that remembers 100,000 locks. */
-    public HighWaterMarks() {
-        this(DEFAULT_LIMIT);
+    /**
+     * Creates an instance that remembers 100,000 locks.
+     *
+     * @param client a client of the cluster that grants the locks. The guard does not close it
+     */
+    public HighWaterMarks(RaftLockClient client) {
+        this(client, DEFAULT_LIMIT);
     }
 
     /**
      * Creates an instance with the given limit.
      *
-     * @param limit the number of locks to remember, besides those whose tasks are running
+     * @param client a client of the cluster that grants the locks. The guard does not close it
+     * @param limit the number of locks to remember, besides those with a call in progress
      * @throws IllegalArgumentException if the limit is not positive
      */
-    public HighWaterMarks(int limit) {
+    public HighWaterMarks(RaftLockClient client, int limit) {
+        Objects.requireNonNull(client, "client");
+        this(limit, (name, token) -> new HolderCheck(client, name, token).require());
+    }
+
+    HighWaterMarks(int limit, BiConsumer<LockName, FencingToken> requireHolder) {
         if (limit <= 0) {
             throw new IllegalArgumentException("the limit must be positive, but it is " + limit);
         }
         this.limit = limit;
+        this.requireHolder = requireHolder;
     }
 
     /**
      * Checks the token and raises the mark, without running a task. A write that the caller makes
      * afterwards may land after the write of a later holder. {@link #run} prevents that.
      *
-     * @throws StaleTokenException if a higher token has been presented for this lock
+     * @throws StaleTokenException if the guard knows of a later holder of this lock
+     * @throws UnverifiedTokenException if the lock has no mark, and the cluster does not vouch for
+     *     the token
+     * @throws IllegalStateException if the lock has no mark, and the client is closed
      */
     public void check(String lockName, FencingToken token) {
         run(lockName, token, () -> {});
     }
 
     /**
-     * Runs a task if no higher token has been presented for this lock. Tasks of one lock run one at
-     * a time.
+     * Checks the token as {@link #check} does, and runs the task only if it is accepted. Tasks of
+     * one lock run one at a time.
      *
-     * @throws StaleTokenException if a higher token has been presented; the task does not run
+     * @throws StaleTokenException if the guard knows of a later holder of this lock
+     * @throws UnverifiedTokenException if the lock has no mark, and the cluster does not vouch for
+     *     the token
      */
     public void run(String lockName, FencingToken token, Runnable task) {
-        Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
-        Mark mark = pin(new LockName(lockName).value());
-        mark.lock.lock();
-        try {
-            mark.raise(token);
-            task.run();
-        } finally {
-            boolean wasAccepted = mark.highest == token.value();
-            mark.lock.unlock();
-            unpin(mark, wasAccepted);
-        }
+        guard(
+                lockName,
+                token,
+                () -> {
+                    task.run();
+                    return true;
+                });
     }
 
     /**
      * As {@link #run}, for tasks with a result or a checked exception.
      *
      * @return what the task returns
-     * @throws StaleTokenException if a higher token has been presented; the task does not run
+     * @throws StaleTokenException if the guard knows of a later holder of this lock
+     * @throws UnverifiedTokenException if the lock has no mark, and the cluster does not vouch for
+     *     the token
      * @throws Exception what the task throws
      */
     public <T extends @Nullable Object> T call(
             String lockName, FencingToken token, Callable<T> task) throws Exception {
-        Objects.requireNonNull(token, "token");
         Objects.requireNonNull(task, "task");
-        Mark mark = pin(new LockName(lockName).value());
-        mark.lock.lock();
+        return guard(lockName, token, task::call);
+    }
+
+    private <T extends @Nullable Object, E extends Exception> T guard(
+            String lockName, FencingToken token, Task<T, E> task) throws E {
+        Objects.requireNonNull(token, "token");
+        // The cluster's answer may be outdated when it arrives. The pin keeps the token of any
+        // later holder that is accepted meanwhile, for the comparison that follows.
+        Mark mark = pin(new LockName(lockName));
         try {
-            mark.raise(token);
-            return task.call();
+            if (!mark.isSet()) {
+                requireHolder.accept(mark.name, token);
+            }
+            mark.lock.lock();
+            try {
+                mark.raise(token);
+                return task.call();
+            } finally {
+                mark.lock.unlock();
+            }
         } finally {
-            boolean wasAccepted = mark.highest == token.value();
-            mark.lock.unlock();
-            unpin(mark, wasAccepted);
+            unpin(mark);
         }
     }
 
     /** Returns the lock's mark, and keeps it from being forgotten until {@link #unpin}. */
-    private synchronized Mark pin(String lockName) {
-        Mark mark = marks.computeIfAbsent(lockName, name -> new Mark(name, highestForgotten));
-
+    private synchronized Mark pin(LockName name) {
+        Mark mark = marks.computeIfAbsent(name, Mark::new);
         mark.pinCount++;
         return mark;
     }
 
-    private synchronized void unpin(Mark mark, boolean wasAccepted) {
+    private synchronized void unpin(Mark mark) {
         mark.pinCount--;
-        if (wasAccepted) {
+        if (mark.isSet()) {
             retainedMarks.addLast(mark);
         }
         forgetIfUnused(mark);
@@ -143,9 +171,13 @@ public final class HighWaterMarks {
 
     private void forgetIfUnused(Mark mark) {
         if (mark.pinCount == 0 && !retainedMarks.contains(mark)) {
-            marks.remove(mark.lockName);
-            highestForgotten = Math.max(highestForgotten, mark.highest);
+            marks.remove(mark.name);
         }
+    }
+
+    /** Returns the number of locks that take up memory. */
+    synchronized int size() {
+        return marks.size();
     }
 
     @Override
@@ -153,31 +185,36 @@ public final class HighWaterMarks {
         return "HighWaterMarks[limit %s]".formatted(limit);
     }
 
-    /** The mark of one lock. */
+    private interface Task<T extends @Nullable Object, E extends Exception> {
+        T call() throws E;
+    }
+
+    /** The mark of one lock. It is not set until a token has been accepted. */
     private static final class Mark {
+        private static final long NOT_SET = -1;
 
-        final String lockName;
+        final LockName name;
 
-        /** Held while the mark is read and raised, and while a task runs. */
+        /** Held while the mark is raised, and while a task runs. */
         final ReentrantLock lock = new ReentrantLock();
 
         /** The number of calls using this mark. Guarded by the {@link HighWaterMarks} monitor. */
         int pinCount;
 
-        /**
-         * The value of the mark, below which tokens are stale. It changes only while the mark is
-         * pinned.
-         */
-        private long highest;
+        /** The value below which tokens are stale. It changes only while the mark is pinned. */
+        private volatile long highest = NOT_SET;
 
-        Mark(String lockName, long highest) {
-            this.lockName = lockName;
-            this.highest = highest;
+        Mark(LockName name) {
+            this.name = name;
+        }
+
+        boolean isSet() {
+            return highest != NOT_SET;
         }
 
         void raise(FencingToken token) {
             if (token.value() < highest) {
-                throw new StaleTokenException(lockName, token, highest);
+                throw new StaleTokenException(name.value(), token, highest);
             }
             highest = token.value();
         }

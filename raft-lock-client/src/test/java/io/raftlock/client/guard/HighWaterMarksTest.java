@@ -14,15 +14,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
-/** Marks in memory. */
+/** The marks in memory, beside a cluster that says what the test wants. */
 class HighWaterMarksTest {
-    private final HighWaterMarks marks = new HighWaterMarks(3);
+    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private BiConsumer<String, Long> cluster = (_, _) -> {};
+    private final HighWaterMarks marks =
+            new HighWaterMarks(
+                    3,
+                    (name, token) -> {
+                        asked.add(name.value());
+                        cluster.accept(name.value(), token.value());
+                    });
 
     private void check(String lock, long token) {
         marks.check(lock, new FencingToken(token));
@@ -110,51 +121,90 @@ class HighWaterMarksTest {
     }
 
     @Test
-    void theOldestMarkIsForgottenFirstAndNothingBelowItPassesForUnknownLocks() {
+    void theClusterIsAskedOnlyAboutLocksWithoutAMark() {
+        for (String lock : List.of("a", "b", "c", "a", "d", "a", "c", "b")) {
+            check(lock, 10);
+        }
+        assertThat(asked).containsExactly("a", "b", "c", "d", "b");
+    }
+
+    @Test
+    void aForgottenMarkSaysNothingAboutOtherLocks() {
+        for (int lock = 0; lock < 10; lock++) {
+            check("other/" + lock, 1_000);
+        }
+        assertThat(passes("a", 1)).isTrue();
+    }
+
+    @Test
+    void aRejectedTokenLeavesNoMarkAndDisplacesNone() {
         check("a", 10);
-        check("b", 20);
-        check("c", 30);
-        assertThat(passes("a", 9)).isFalse();
-        check("d", 40);
-        assertThat(passes("a", 9)).isFalse();
-        assertThat(passes("e", 9)).isFalse();
+        cluster =
+                (lock, token) -> {
+                    throw StaleTokenException.replaced(lock, new FencingToken(token), 1_000);
+                };
+        for (int lock = 0; lock < 10; lock++) {
+            assertThat(passes("other/" + lock, 999)).isFalse();
+            assertThat(passes("other/" + lock, 999)).isFalse();
+        }
+        assertThat(marks.size()).isEqualTo(1);
         assertThat(passes("a", 10)).isTrue();
-        assertThat(passes("b", 19)).isFalse();
-        assertThat(passes("b", 20)).isTrue();
-        assertThat(passes("new", 50)).isTrue();
     }
 
     @Test
-    void noStaleTokenPassesHoweverManyLocksThereAre() {
+    void anOutdatedAnswerIsComparedWithWhatWasAcceptedWhileItWasAwaited() {
+        cluster =
+                (_, token) -> {
+                    if (token == 10) {
+                        check("a", 20);
+                        List.of("b", "c", "d", "e").forEach(other -> check(other, 30));
+                    }
+                };
+        assertThat(passes("a", 10)).isFalse();
+    }
+
+    @Test
+    void aCallThatWaitsForTheClusterDelaysNoOther() {
+        cluster =
+                (_, token) -> {
+                    if (token == 10) {
+                        CompletableFuture.runAsync(() -> check("a", 20))
+                                .orTimeout(1, TimeUnit.MINUTES)
+                                .join();
+                    }
+                };
+        assertThat(passes("a", 10)).isFalse();
+    }
+
+    @Test
+    void noStaleTokenPassesAndNoHolderIsRejectedHoweverManyLocksThereAre() {
         Random random = new Random(7);
-        Map<String, Long> highest = new HashMap<>();
-        int passed = 0;
-        for (long grant = 1; grant <= 20_000; grant++) {
+        Map<String, Long> holders = new HashMap<>();
+        Map<String, Long> accepted = new HashMap<>();
+        cluster =
+                (lock, token) -> {
+                    if (token < holders.get(lock)) {
+                        throw StaleTokenException.replaced(
+                                lock, new FencingToken(token), holders.get(lock));
+                    }
+                };
+        for (int request = 0; request < 5_000; request++) {
             String lock = "lock " + random.nextInt(10);
-            long token = random.nextInt(4) == 0 ? Math.max(0, grant - random.nextInt(50)) : grant;
+            long holder = holders.merge(lock, (long) random.nextInt(3), Long::sum);
+            long token = Math.max(0, holder - random.nextInt(4));
             if (passes(lock, token)) {
-                passed++;
-                assertThat(token).isGreaterThanOrEqualTo(highest.getOrDefault(lock, 0L));
-                highest.put(lock, token);
+                assertThat(token).isGreaterThanOrEqualTo(accepted.getOrDefault(lock, 0L));
+                accepted.put(lock, token);
             } else {
-                assertThat(token).as("a new grant always passes").isLessThan(grant);
+                assertThat(token).isLessThan(holder);
             }
+            assertThat(marks.size()).isLessThanOrEqualTo(3);
         }
-        assertThat(passed).isGreaterThan(15_000);
     }
 
     @Test
-    void aLimitBelowOneIsRefused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new HighWaterMarks(0));
-        assertThat(passes("a", 0)).isTrue();
+    void aLimitBelowOneAndAnInvalidNameAreRefused() {
+        assertThatIllegalArgumentException().isThrownBy(() -> new HighWaterMarks(0, (_, _) -> {}));
         assertThatIllegalArgumentException().isThrownBy(() -> check("", 1));
-    }
-
-    @Test
-    void aCachedLockThatIsInUseKeepsItsMarkAlthoughItsTokensAreOld() {
-        for (int use = 1; use <= 10; use++) {
-            assertThat(passes("cached", use)).isTrue();
-            check("other/" + use, 1_000 + use);
-        }
     }
 }

@@ -42,7 +42,7 @@ class FencingRecipesTest extends ThreadedClient {
     private final DriverManagerDataSource dataSource =
             new DriverManagerDataSource("jdbc:h2:mem:recipes;LOCK_TIMEOUT=120000");
     private final JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-    private final Service service = new Service();
+    private Service service;
     private Connection keepsDatabaseOpen;
 
     private interface Recipe {
@@ -59,7 +59,7 @@ class FencingRecipesTest extends ThreadedClient {
     private record Request(String lockName, FencingToken token, long balance) {}
 
     private final class Service {
-        HighWaterMarks marks = new HighWaterMarks();
+        HighWaterMarks marks = new HighWaterMarks(client);
 
         long onRead(Request request) throws Exception {
             return marks.call(request.lockName(), request.token(), () -> load(request));
@@ -165,7 +165,7 @@ class FencingRecipesTest extends ThreadedClient {
         }
 
         void throughService() throws Exception {
-            try (LockGrant grant = lock.acquire()) {
+            try (LockGrant grant = client.lock("A-7").acquire()) {
                 long balance = pauseAfter(service.onRead(new Request("A-7", grant.token(), 0)));
                 service.onWrite(new Request("A-7", grant.token(), balance + amount));
             }
@@ -196,6 +196,7 @@ class FencingRecipesTest extends ThreadedClient {
 
     @BeforeEach
     void openDatabase() throws SQLException {
+        service = new Service();
         keepsDatabaseOpen = dataSource.getConnection();
         jdbc.execute("CREATE TABLE account (id VARCHAR PRIMARY KEY, balance INT, fence BIGINT)");
         jdbc.execute("INSERT INTO account VALUES ('A-7', 100, 0)");

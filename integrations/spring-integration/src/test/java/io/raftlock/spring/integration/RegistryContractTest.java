@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlock.client.ClusterUnavailableException;
+import io.raftlock.client.DistributedLock;
 import io.raftlock.client.FencingToken;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.RaftLockClient;
@@ -75,8 +76,9 @@ class RegistryContractTest {
     @CsvSource({"0, false", "1, false", "2, false", "3, false", "0, true"})
     void aFailedUnlockKeepsTheExceptionOfTheTask(int overload, boolean translates) {
         registry.setTranslateExceptions(translates);
-        HighWaterMarks guard = new HighWaterMarks();
-        guard.check("k", new FencingToken(Long.MAX_VALUE));
+        HighWaterMarks guard = new HighWaterMarks(client);
+        DistributedLock marked = client.lock("k");
+        marked.run(() -> guard.check("k", marked.fencingToken()));
         CheckedRunnable<Exception> runnable =
                 () -> {
                     client.close();

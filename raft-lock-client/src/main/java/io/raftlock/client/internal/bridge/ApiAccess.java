@@ -10,15 +10,20 @@ import io.raftlock.client.LockLostException;
 import io.raftlock.client.LockRefusedException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.OutcomeUnknownException;
+import io.raftlock.client.RaftLockClient;
 import io.raftlock.client.RefusalCode;
 import io.raftlock.client.SessionExpiredException;
 import io.raftlock.client.UnavailablePolicy;
 import io.raftlock.client.internal.base.OptionValues;
+import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.Request;
+import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -56,6 +61,10 @@ public abstract class ApiAccess {
             AcquireOptions options,
             Function<? super LockGrant, ? extends CompletionStage<T>> body,
             Executor context);
+
+    /** Sends a read-only request through the client. Returns empty if the lock is free. */
+    public abstract <T extends Response> Optional<T> inspect(
+            RaftLockClient client, LockName name, Request request, Class<T> responseType);
 
     public abstract DetachedHold detachedHold(String lockName, FencingToken token, long secret);
 
