@@ -70,6 +70,18 @@ class LongWaitTest extends SimulatedClient {
     }
 
     @Test
+    void thousandsOfWaitsAreNotLookedThroughAtEveryKeepAlive() {
+        for (int at = 0; at < 4_000; at++) {
+            server.strangerLocks("lock-" + at);
+            client.lock("lock-" + at).acquireAsync();
+        }
+        loop.advance(THRESHOLD.plusSeconds(1));
+        int before = log.lines().size();
+        loop.advance(PERIOD_IN_QUEUE.multipliedBy(6));
+        assertThat(log.lines()).as("ten from every third period").hasSize(before + 20);
+    }
+
+    @Test
     void nobodyIsWarnedOfCandidatesLatchesAndWaitsThatEnd() throws Exception {
         server.strangerLocks("k");
         CompletableFuture<LockGrant> ends = lock.acquireAsync();

@@ -159,7 +159,7 @@ final class KeepAlives {
 
     private void warnOfAbandonedHoldsAndLongWaits(ClientSession session) {
         session.warnOfAbandoned();
-        session.id().ifPresent(id -> longWaits.check(id, session.waitingCalls()));
+        session.id().ifPresent(id -> longWaits.check(id, session::waitingCalls));
     }
 
     /** Sends one keep-alive for each page of request numbers to poll. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -29,9 +30,13 @@ final class LongWaits {
     /** The limit on warnings per check. The rest are left for the next check. */
     private static final int MAX_WARNINGS = 10;
 
+    /** The most calls that are looked at per keep-alive period, on average. */
+    private static final int CALLS_PER_PERIOD = 2_000;
+
     private final Loop loop;
     private final long thresholdNanos;
     private final DescribeCalls describeCalls;
+    private int periodsToSkip;
 
     LongWaits(Loop loop, Duration threshold, DescribeCalls describeCalls) {
         this.describeCalls = describeCalls;
@@ -40,11 +45,16 @@ final class LongWaits {
     }
 
     /**
-     * Warns about any new long waits.
-     *
-     * @param calls the waiting calls of the session
+     * Warns about any new long waits. Called once per keep-alive period. A check looks at every
+     * waiting call, so the more there are, the more periods pass until the next one.
      */
-    void check(SessionId session, List<AcquireCall> calls) {
+    void check(SessionId session, Supplier<List<AcquireCall>> waitingCalls) {
+        if (periodsToSkip > 0) {
+            periodsToSkip--;
+            return;
+        }
+        List<AcquireCall> calls = waitingCalls.get();
+        periodsToSkip = calls.size() / CALLS_PER_PERIOD;
         long now = loop.nanoTime();
         Set<LockName> queriedLocks = new HashSet<>();
         for (AcquireCall call : calls) {
