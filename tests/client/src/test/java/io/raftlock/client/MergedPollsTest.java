@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 
 /** The number of keep-alives does not grow with the number of calls. */
 class MergedPollsTest extends SimulatedClient {
+    /** Too many for their recalls to fit in one answer, so a reconnect pushes them again. */
     private static final List<String> NAMES =
-            IntStream.range(0, 100).mapToObj(number -> "k/" + number).toList();
+            IntStream.range(0, 200).mapToObj(number -> "k/" + number).toList();
 
     @BeforeEach
     void open() {
