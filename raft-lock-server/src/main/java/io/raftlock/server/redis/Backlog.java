@@ -6,7 +6,12 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
     static final int MAX_COMMANDS_PER_CONNECTION = 4_096;
     private static final int MAX_BYTES_PER_CONNECTION = 4 << 20;
-    private static final int MAX_BYTES = 16 << 20;
+
+    /** The node's limit is never lower, however small the heap. */
+    private static final long MIN_NODE_BYTES = 16 << 20;
+
+    /** The total from which only the reserves are left. */
+    private final long maxBytes;
 
     /**
      * The bytes that a connection may use even if the node's backlog is full, so that only long
@@ -45,8 +50,13 @@ final class Backlog {
 
     private long totalBytes;
 
-    Backlog(long crowdedBytes) {
-        this.crowdedBytes = crowdedBytes;
+    /**
+     * Creates an empty backlog. Long pipelines may fill only half of its eighth of the heap, so
+     * that the rest is left for the reserves.
+     */
+    Backlog(long heapBytes) {
+        crowdedBytes = heapBytes / 8;
+        maxBytes = Math.max(MIN_NODE_BYTES, crowdedBytes / 2);
     }
 
     static int sizeOf(RespDecoder.Command command) {
@@ -65,7 +75,7 @@ final class Backlog {
 
         /** Whether the next command may be parsed before earlier ones have been answered. */
         boolean hasRoomForPlans() {
-            return planBytes == 0 || (planBytes < RESERVED_BYTES && totalBytes < MAX_BYTES);
+            return planBytes == 0 || (planBytes < RESERVED_BYTES && totalBytes < maxBytes);
         }
 
         /**
@@ -76,7 +86,7 @@ final class Backlog {
         void addPlan(long size) {
             if (size > SMALL_PLAN_BYTES
                     && bytes + size > reserveBytes()
-                    && totalBytes + size > MAX_BYTES) {
+                    && totalBytes + size > maxBytes) {
                 throw new Refusal(NODE_FULL.line());
             }
             planBytes += size;
@@ -94,7 +104,7 @@ final class Backlog {
                     || bytes + size > MAX_BYTES_PER_CONNECTION) {
                 return CONNECTION_FULL;
             }
-            if (bytes + size > reserveBytes() && totalBytes + size > MAX_BYTES) {
+            if (bytes + size > reserveBytes() && totalBytes + size > maxBytes) {
                 return NODE_FULL;
             }
             commands++;

@@ -43,7 +43,7 @@ public final class RedisListener implements AutoCloseable {
     private static final String MAX_CLIENTS_ERROR = "-ERR max number of clients reached\r\n";
 
     private final EventLoopGroup loops = Sockets.loops(1, "redis-io");
-    private final Backlog backlog = new Backlog(BufferBudget.OF_PROCESS.limitBytes());
+    private final Backlog backlog = new Backlog(Runtime.getRuntime().maxMemory());
 
     private final @Nullable TlsPort tls;
     private final ConnectionLimit connectionLimit;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -15,7 +18,7 @@ class BacklogTest {
                             List.of("SET", "k".repeat(40), "v".repeat(40), "NX", "PX", "30000"),
                             92));
 
-    private final Backlog backlog = new Backlog(64 << 20);
+    private final Backlog backlog = new Backlog(256 << 20);
 
     @Test
     void aFullNodeStillAcceptsShortPipelinesAndSaysWhyItRefusesLongOnes() {
@@ -28,16 +31,28 @@ class BacklogTest {
         assertThat(share.add(SET)).asString().contains("TRYAGAIN the pipelines of all clients");
     }
 
-    @Test
-    void theReservesOfTenThousandConnectionsFitIntoTheDefaultHeap() {
+    @ParameterizedTest
+    @CsvSource({"64, 16", "256, 16", "512, 32", "4096, 256", "65536, 4096"})
+    void longPipelinesMayFillASixteenthOfTheHeapButAtLeast16MiB(long heapMib, long limitMib) {
+        Backlog node = new Backlog(heapMib << 20);
+        node.new Share().addPlan((limitMib - 1) << 20);
+
+        assertThat(node.new Share().add(1 << 20)).isNull();
+        assertThat(node.new Share().add(1 << 20)).asString().contains("TRYAGAIN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {128, 512, 4096})
+    void beyondAnEighthOfTheHeapEachConnectionGetsOnly4KiB(long heapMib) {
+        Backlog node = new Backlog(heapMib << 20);
         long commands = 0;
         for (int connection = 0; connection < 10_000; connection++) {
-            int accepted = fill(backlog.new Share());
+            int accepted = fill(node.new Share());
             assertThat(accepted).isPositive();
             commands += accepted;
         }
 
-        assertThat(commands * SET).isLessThan(128 << 20);
+        assertThat(commands * SET).isLessThan((heapMib << 20) / 8 + 10_000 * (4 << 10));
     }
 
     @Test

@@ -25,7 +25,7 @@ class RedisConnectionTest {
 
     private final ScriptedLeader leader =
             new ScriptedLeader(RedisConnectionTest::respond, MILLIS_PER_TRANSACTION);
-    private final Backlog backlog = new Backlog(Long.MAX_VALUE);
+    private final Backlog backlog = new Backlog(256 << 20);
     private final Commands.Shared shared =
             new Commands.Shared(
                     null,
