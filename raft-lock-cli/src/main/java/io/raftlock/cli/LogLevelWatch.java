@@ -6,7 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 
 import io.raftlock.server.config.ConfigLoader;
 import io.raftlock.server.config.LogLevel;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 import io.raftlock.tls.Reloaded;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -55,7 +54,7 @@ final class LogLevelWatch {
         // once.
         if (file != null && Files.isRegularFile(file)) {
             Reloaded<?> level = watch.follow(file);
-            Executors.newSingleThreadScheduledExecutor(Daemons.factory("log-level"))
+            new TimerThread("log-level")
                     .scheduleWithFixedDelay(
                             level::look, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
         }

@@ -12,6 +12,7 @@ import io.raftlock.server.tls.CertificateStatus;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.wire.Sockets;
 import io.raftlock.thread.Daemons;
+import io.raftlock.thread.ThreadStarts;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,6 +86,8 @@ final class ServerCommand implements Callable<Integer> {
                                 exhausted);
                         halt(ExitCode.OUT_OF_MEMORY);
                     });
+            NodeLog.QUEUE.keepThread();
+            ThreadStarts.OF_PROCESS.onLongWait(this::onNoThreads);
             NodeConfig nodeConfig = configure();
             nodeConfig.warnings().forEach(LOG::warn);
             start(nodeConfig).awaitStop();
@@ -183,6 +186,17 @@ final class ServerCommand implements Callable<Integer> {
         halt(ExitCode.FATAL);
     }
 
+    /** A node whose work waits for threads may be leading without serving, so it makes way. */
+    private void onNoThreads(String message, Throwable cause) {
+        RaftLockServer node = runningNode.get();
+        if (node == null) {
+            LOG.error("cannot start: {}", message, cause);
+            halt(ExitCode.CANNOT_START);
+        } else {
+            node.fail(message, cause);
+        }
+    }
+
     /**
      * Shuts down a removed node. Uses a new thread, because the caller is one of the node's own
      * threads.
@@ -190,7 +204,9 @@ final class ServerCommand implements Callable<Integer> {
     private void stopAfterRemoval(String message) {
         LOG.warn("shutting down permanently: {}", message);
         exitCode = ExitCode.REMOVED;
-        new Thread(this::stop, "leave").start();
+        Thread leave = Daemons.newThread("leave", this::stop);
+        leave.setDaemon(false);
+        leave.start();
     }
 
     /**

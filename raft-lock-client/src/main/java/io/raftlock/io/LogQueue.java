@@ -42,6 +42,12 @@ public final class LogQueue {
         writer.allowCoreThreadTimeOut(true);
     }
 
+    /** Keeps the thread running, so that lines are written even when none can be started. */
+    public void keepThread() {
+        writer.allowCoreThreadTimeOut(false);
+        writer.prestartCoreThread();
+    }
+
     /** Queues the writing of a line. The last quarter of the queue is kept for important ones. */
     public void submit(boolean isImportant, Runnable writeLine) {
         int limit = isImportant ? capacity : capacity - capacity / 4;

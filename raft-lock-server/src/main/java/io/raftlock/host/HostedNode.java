@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
@@ -37,7 +39,10 @@ public final class HostedNode {
     private final NodeConfig config;
     private final boolean isTemporary;
     private final BiConsumer<String, Throwable> onFailure;
-    private final Thread startupThread = newDaemonThread("raft-lock-start", this::startServer);
+
+    /** Its start is never postponed: without threads, the application gets the error at once. */
+    private final Thread startupThread =
+            withOwnLoader(Daemons.factory("raft-lock-start").newThread(this::startServer));
 
     /** Completes when the node is running or has failed to start. */
     private final CompletableFuture<RaftLockServer> serverFuture = new CompletableFuture<>();
@@ -196,14 +201,17 @@ public final class HostedNode {
     public void close() {
         isClosed = true;
         stopReason = stopReason.isEmpty() ? "has stopped" : stopReason;
-        Thread stopThread = newDaemonThread("raft-lock-stop", this::stop);
-        stopThread.start();
+        CompletableFuture<Void> stopped =
+                CompletableFuture.runAsync(
+                        this::stop, task -> newDaemonThread("raft-lock-stop", task).start());
         try {
-            stopThread.join(STOP_TIMEOUT.toMillis());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        if (stopThread.isAlive()) {
+            stopped.get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failure) {
+            LOG.error("node {} failed to stop", config.nodeId(), failure.getCause());
+        } catch (InterruptedException | TimeoutException notYet) {
+            if (notYet instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
             LOG.warn("node {} has not stopped yet, and is still shutting down", config.nodeId());
         }
         NodeLog.flush();
@@ -222,7 +230,10 @@ public final class HostedNode {
     }
 
     private static Thread newDaemonThread(String name, Runnable task) {
-        Thread thread = Daemons.newThread(name, task);
+        return withOwnLoader(Daemons.newThread(name, task));
+    }
+
+    private static Thread withOwnLoader(Thread thread) {
         // The engine, and the threads that it starts, load services through this class loader.
         thread.setContextClassLoader(HostedNode.class.getClassLoader());
         return thread;

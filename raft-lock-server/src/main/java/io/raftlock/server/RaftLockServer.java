@@ -36,6 +36,7 @@ import io.raftlock.server.startup.WarmUp;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.server.wire.BindFailure;
 import io.raftlock.server.wire.BufferBudget;
+import io.raftlock.thread.ThreadStarts;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -171,6 +172,7 @@ public final class RaftLockServer implements AutoCloseable {
     private static RaftLockServer start(
             NodeConfig config, long defaultStateBytes, FatalHandler fatalHandler)
             throws NodeStartException {
+        ThreadStarts.OF_PROCESS.prepare();
         RaftLockServer server =
                 create(config, config.stateBytesOr(defaultStateBytes), fatalHandler);
         try {
@@ -304,6 +306,14 @@ public final class RaftLockServer implements AutoCloseable {
     /** Returns whether the node is the leader or reaches it, with a human-readable description. */
     public AdminPages.Health health() {
         return pages.health();
+    }
+
+    /**
+     * Passes a failure of the process to the fatal handler, unless the node must stay up because
+     * its memory may hold the last copy of the state.
+     */
+    public void fail(String message, Throwable cause) {
+        group.fail(message, cause);
     }
 
     /** Returns the log format that this node has applied. */

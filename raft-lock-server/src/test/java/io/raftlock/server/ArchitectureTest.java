@@ -53,6 +53,10 @@ class ArchitectureTest {
     private static final String METRICS = "io.raftlock.server.metrics..";
     private static final String PROTOCOL = "io.raftlock.protocol..";
 
+    private static final String NEW_THREADS =
+            ".*[.](Thread|(Scheduled)?ThreadPoolExecutor|(Default|Named)ThreadFactory)[.]<init>.*"
+                    + "|.*[.](Executors[.]new|Thread[.](of|startVirtual)).*";
+
     private static final Set<Class<?>> UNORDERED_OR_BY_CHANCE =
             Set.of(HashMap.class, HashSet.class, Random.class, UUID.class);
 
@@ -195,6 +199,21 @@ class ArchitectureTest {
                                             access.getName()
                                                     .matches(
                                                             "getFileStores?|get(Usable|Free)Space")));
+
+    /** Any other thread or pool loses its work at a limit on processes. */
+    @ArchTest
+    static final ArchRule threadsStartThroughThreadStarts =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("io.raftlock.server..", "io.raftlock.host..")
+                    .and()
+                    .haveNameNotMatching(".*[.]wire[.]Sockets([$].*)?")
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it creates a thread or a pool",
+                                    access ->
+                                            access.getTarget().getFullName().matches(NEW_THREADS)));
 
     @ArchTest
     static final ArchRule theEngineIsUsedInOnePackage =

@@ -82,14 +82,13 @@ public final class Launcher implements JobControl {
                         descriptorPath(parts[3]));
         FileReader events = new FileReader(descriptorPath(parts[2]), StandardCharsets.US_ASCII);
         Thread reader =
-                Daemons.newThread(
-                        "launcher", () -> launcher.readEvents(new BufferedReader(events)));
+                Daemons.factory("launcher")
+                        .newThread(() -> launcher.readEvents(new BufferedReader(events)));
         reader.start();
         Runtime.getRuntime()
                 .addShutdownHook(
-                        Daemons.newThread(
-                                "launcher-end",
-                                () -> endReading(reader, descriptorPath(parts[2]))));
+                        Daemons.factory("launcher-end")
+                                .newThread(() -> endReading(reader, descriptorPath(parts[2]))));
         return launcher;
     }
 

@@ -7,7 +7,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.raft.storage.Disks;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +57,7 @@ public final class Backups implements AutoCloseable {
     private final SpoolFile.Location location;
     private final long maxIdleNanos;
     private final Map<Long, SpoolFile> openFiles = new LinkedHashMap<>();
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(1, Daemons.factory("backup"));
+    private final ScheduledThreadPoolExecutor executor = new TimerThread("backup");
 
     /**
      * Creates the backup service of a node.

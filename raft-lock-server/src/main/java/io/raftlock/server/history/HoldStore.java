@@ -78,6 +78,8 @@ final class HoldStore implements AutoCloseable {
         return new Options()
                 .setCreateIfMissing(true)
                 .setMaxBackgroundJobs(2)
+                // RocksDB ends the process if one of its threads is refused.
+                .setMaxFileOpeningThreads(1)
                 .setWriteBufferSize(bufferBytes)
                 .setTargetFileSizeBase(bufferBytes)
                 .setMaxBytesForLevelBase(2 * bufferBytes)

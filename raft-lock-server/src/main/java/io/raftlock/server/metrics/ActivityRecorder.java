@@ -1,10 +1,9 @@
 package io.raftlock.server.metrics;
 
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import java.util.Collections;
 import java.util.SortedMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -14,8 +13,7 @@ import java.util.function.Supplier;
  * the Raft engine.
  */
 public final class ActivityRecorder implements AutoCloseable {
-    private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(Daemons.factory("activity"));
+    private final ScheduledExecutorService scheduler = new TimerThread("activity");
     private final String version;
     private final History history;
 

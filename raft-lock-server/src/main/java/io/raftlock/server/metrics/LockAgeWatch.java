@@ -7,14 +7,13 @@ import io.raftlock.server.lock.AgeScan;
 import io.raftlock.server.lock.Inventory;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.log.ReplicatedLog;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +34,7 @@ public final class LockAgeWatch implements MeterBinder, AutoCloseable {
     /** Leaves the state to the apply thread between batches, and limits the scan's CPU use. */
     private static final long BATCH_PAUSE_MILLIS = 1;
 
-    private final ScheduledExecutorService scheduler =
-            Executors.newSingleThreadScheduledExecutor(Daemons.factory("lock-ages"));
+    private final ScheduledExecutorService scheduler = new TimerThread("lock-ages");
     private final ReplicatedLog log;
     private volatile Optional<LockAges> latest = Optional.empty();
     private @Nullable AgeScan lastScan;

@@ -21,6 +21,7 @@ import io.raftlock.server.raft.membership.Lineage;
 import io.raftlock.server.startup.Exposure;
 import io.raftlock.server.tls.NodeTls;
 import io.raftlock.thread.Daemons;
+import io.raftlock.thread.GrowingPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -42,7 +42,6 @@ import java.util.function.Supplier;
  */
 public final class NodeDescription implements NodeFacts, AutoCloseable {
     private static final int MAX_QUEUED_REQUESTS = 64;
-    private static final long IDLE_SECONDS = 10;
 
     private final NodeConfig config;
     private final Exposure exposure;
@@ -76,16 +75,8 @@ public final class NodeDescription implements NodeFacts, AutoCloseable {
     }
 
     private static ThreadPoolExecutor newSingleThreadExecutor(String name) {
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
-                        Daemons.factory(name));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return new GrowingPool(
+                1, new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS), Daemons.factory(name));
     }
 
     @Override

@@ -5,9 +5,10 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftlock.server.config.ConfigException;
 import io.raftlock.server.config.NodeConfig.Tls;
+import io.raftlock.thread.GrowingPool;
+import io.raftlock.thread.TimerThread;
 import io.raftlock.tls.Identity;
 import io.raftlock.tls.PeerTrust;
 import io.raftlock.tls.PemFile;
@@ -25,7 +26,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -79,8 +79,7 @@ public final class NodeTls implements AutoCloseable {
     /** A separate pool, so that a storm of client handshakes cannot delay an election. */
     private final ExecutorService nodeHandshakePool = pool(HANDSHAKE_THREADS, "tls-raft");
 
-    private final ScheduledExecutorService reloader =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
+    private final ScheduledExecutorService reloader = new TimerThread("tls-files");
 
     /**
      * Loads the certificate, key and CA files.
@@ -155,7 +154,7 @@ public final class NodeTls implements AutoCloseable {
     }
 
     private static ExecutorService pool(int count, String name) {
-        return Executors.newFixedThreadPool(count, new DefaultThreadFactory(name, true));
+        return new GrowingPool(count, name);
     }
 
     /**

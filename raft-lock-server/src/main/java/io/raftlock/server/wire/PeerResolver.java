@@ -8,14 +8,13 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.raftlock.io.HostResolver;
 import io.raftlock.io.NameLookups;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.GrowingPool;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -23,9 +22,7 @@ import java.util.function.LongSupplier;
 public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
     /** The lookups of this process. Its threads end when they are idle. */
     public static final NameLookups LOOKUPS =
-            new NameLookups(
-                    Executors.newCachedThreadPool(Daemons.factory("names")),
-                    InetAddress::getAllByName);
+            new NameLookups(new GrowingPool(Integer.MAX_VALUE, "names"), InetAddress::getAllByName);
 
     private final HostResolver resolver;
 

@@ -11,7 +11,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
+import io.raftlock.thread.ThreadStarts;
 
 import jdk.net.ExtendedSocketOptions;
 
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -85,7 +88,22 @@ public final class Sockets {
     /** Returns new event loops, which start their threads on first use. */
     @SuppressWarnings("deprecation") // Its replacement is not in Netty 4.1.
     public static EventLoopGroup loops(int count, String name) {
-        return new NioEventLoopGroup(count, new DefaultThreadFactory(name, true));
+        return new NioEventLoopGroup(count, loopThreads(name));
+    }
+
+    /** Returns a factory for event loops, whose threads start through {@link ThreadStarts}. */
+    public static ThreadFactory loopThreads(String name) {
+        return new DefaultThreadFactory(name, /* daemon= */ true) {
+            @Override
+            protected Thread newThread(Runnable loop, String threadName) {
+                return new FastThreadLocalThread(threadGroup, loop, threadName) {
+                    @Override
+                    public void start() {
+                        ThreadStarts.OF_PROCESS.run(super::start);
+                    }
+                };
+            }
+        };
     }
 
     /** Initiates shutdown of the event loops, without waiting for it to complete. */

@@ -7,6 +7,9 @@ import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 
 import io.raftlock.server.raft.NodeStartException;
 import io.raftlock.server.raft.storage.Disks;
+import io.raftlock.thread.Daemons;
+import io.raftlock.thread.GrowingPool;
+import io.raftlock.thread.TimerThread;
 
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
@@ -20,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 
@@ -60,20 +62,10 @@ public final class Engine {
     /** System properties of JRaft, which it reads once, when the classes that use them load. */
     static final Map<String, String> JRAFT_PROPERTIES =
             Map.of(
-                    "jraft.rpc.closure.threadpool.size.max", "500",
-                    // The default is one permanent thread per processor.
-                    "jraft.rpc.closure.threadpool.size.min", "0",
                     // Disable buffer caching. Each thread that has ever sent entries would keep
                     // buffers as large as the largest request: megabytes that count towards no
                     // memory limit.
-                    "jraft.max_collector_size_per_thread", "0",
-                    // Use one thread per timer. With more, each expiring timeout would wake a
-                    // second thread just to wait for the next timeout.
-                    "jraft.timer.global_scheduler_workers", "1",
-                    "jraft.timer.global_election_timer_workers", "1",
-                    "jraft.timer.global_vote_timer_workers", "1",
-                    "jraft.timer.global_step_down_timer_workers", "1",
-                    "jraft.timer.global_snapshot_timer_workers", "1");
+                    "jraft.max_collector_size_per_thread", "0");
 
     static {
         JRAFT_PROPERTIES.forEach(Engine::setDefault);
@@ -138,6 +130,8 @@ public final class Engine {
         // write less in total, but the log would need up to twice the disk space, with no gain in
         // throughput.
         options.setRateLimiter(new RateLimiter(TABLE_BYTES_PER_SECOND, TABLE_REFILL_MICROS));
+        // RocksDB ends the process if one of its threads is refused.
+        options.setMaxFileOpeningThreads(1);
         options.setKeepLogFileNum(MAX_INFO_LOG_FILES);
         options.setMaxLogFileSize(INFO_LOG_BYTES);
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, options);
@@ -160,7 +154,7 @@ public final class Engine {
 
     private static ThreadPoolExecutor registerCallbacks(String cluster) {
         ThreadPoolExecutor pool =
-                new EnginePool(CALLBACK_THREADS, daemonThreadFactory("raft-callback"));
+                new EnginePool(CALLBACK_THREADS, Daemons.numbered("raft-callback"));
         ThreadPoolsFactory.registerThreadPool(cluster, pool);
         return pool;
     }
@@ -170,31 +164,25 @@ public final class Engine {
         return new GrowingPool(
                 RPC_THREADS,
                 new LinkedBlockingQueue<>(RPC_QUEUE_CAPACITY),
-                daemonThreadFactory("raft-rpc"));
+                Daemons.numbered("raft-rpc"));
     }
 
     /** Returns a new executor that writes a node's snapshots, one at a time. */
     public static ThreadPoolExecutor snapshots() {
-        return new GrowingPool(
-                1, new LinkedBlockingQueue<>(), daemonThreadFactory("raft-snapshot"));
+        return new GrowingPool(1, "raft-snapshot");
     }
 
     /**
      * Returns a new single-thread executor for election tasks. Shutdown drops tasks not yet due.
      */
     public static ScheduledExecutorService elections() {
-        ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-election"));
+        ScheduledThreadPoolExecutor executor = new TimerThread("raft-election");
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return executor;
     }
 
     /** Returns a new single-thread executor for a node's stall detection. */
     public static ScheduledExecutorService progress() {
-        return new ScheduledThreadPoolExecutor(1, daemonThreadFactory("raft-progress"));
-    }
-
-    private static ThreadFactory daemonThreadFactory(String name) {
-        return Thread.ofPlatform().daemon().name(name + "-", 1).factory();
+        return new TimerThread("raft-progress");
     }
 }

@@ -42,12 +42,6 @@ public final class EngineOptions {
 
     private static final int RPC_THREADS = 16;
 
-    /**
-     * The limit of the pool for responses to votes and snapshot transfers, of which the engine
-     * normally uses a third. Votes are handled one at a time anyway, under the node's lock.
-     */
-    private static final int RESPONSE_THREADS = 9;
-
     /** Kept low, since each heartbeat wakes threads on otherwise idle nodes. */
     private static final int MIN_HEARTBEATS_PER_TIMEOUT = 5;
 
@@ -82,24 +76,14 @@ public final class EngineOptions {
         options.setSnapshotLogIndexMargin(tuning.snapshotMargin());
         options.setDisableCli(true);
         options.setRaftRpcThreadPoolSize(RPC_THREADS);
-        options.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
         // Keep this timeout short, because the engine connects to peers with the node's write lock
         // held.
         options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
         options.setRpcDefaultTimeout(RPC_TIMEOUT_MILLIS);
         options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);
-        shareTimers(options);
+        options.setAppendEntriesExecutors(EngineThreads.APPEND_RESPONSES);
         options.setRaftOptions(raftOptions(tuning));
         return options;
-    }
-
-    /** Shares all timers, since each unshared one needs its own thread. */
-    private static void shareTimers(NodeOptions options) {
-        options.setSharedElectionTimer(true);
-        options.setSharedVoteTimer(true);
-        options.setSharedStepDownTimer(true);
-        options.setSharedSnapshotTimer(true);
-        options.setSharedTimerPool(true);
     }
 
     private static RaftOptions raftOptions(Tuning tuning) {

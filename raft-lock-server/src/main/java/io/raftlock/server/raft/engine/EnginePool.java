@@ -1,6 +1,7 @@
 package io.raftlock.server.raft.engine;
 
 import io.raftlock.queue.InPlace;
+import io.raftlock.thread.GrowingPool;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;

@@ -3,7 +3,7 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.core.Scheduler;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,9 +15,10 @@ import java.util.concurrent.TimeUnit;
  * timer thread, the heartbeats to all other followers would wait too, and the leader would consider
  * those followers dead.
  *
- * @param executor runs the tasks that are due
+ * @param executor runs the tasks that are due. It must reject none, because each heartbeat
+ *     schedules the next
  */
-record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler {
+record EngineScheduler(ScheduledExecutorService timer, Executor executor) implements Scheduler {
     /**
      * The longest delay that the engine needs; a longer one is replaced with the heartbeat
      * interval. The engine computes delays from the wall clock: without this limit, it would send
@@ -29,21 +30,9 @@ record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler 
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
         long millis = unit.toMillis(delay);
         return timer.schedule(
-                () -> dispatch(command),
+                () -> executor.execute(command),
                 millis > MAX_DELAY_MILLIS ? EngineOptions.MAX_HEARTBEAT_MILLIS : millis,
                 TimeUnit.MILLISECONDS);
-    }
-
-    /**
-     * Runs the task on the executor, or inline if it is rejected. No task may be lost, because each
-     * heartbeat schedules the next.
-     */
-    private void dispatch(Runnable command) {
-        try {
-            executor.execute(command);
-        } catch (RejectedExecutionException full) {
-            command.run();
-        }
     }
 
     @Override
@@ -60,6 +49,6 @@ record EngineScheduler(Scheduler timer, Executor executor) implements Scheduler 
 
     @Override
     public void shutdown() {
-        timer.shutdown();
+        timer.shutdownNow();
     }
 }

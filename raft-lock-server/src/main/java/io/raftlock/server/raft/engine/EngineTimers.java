@@ -1,12 +1,13 @@
 package io.raftlock.server.raft.engine;
 
 import com.alipay.sofa.jraft.core.Scheduler;
-import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
 /**
  * The timers of the engine, which finds this class by its name in {@code META-INF/services}.
  * JRaft's own timers wake up a thousand times a second even if nothing is due; these sleep until a
- * timeout is due. See {@link RestingTimer}.
+ * timeout is due. See {@link RestingTimer}. Nodes share none of them.
  */
 @SPI(priority = 1)
 public final class EngineTimers extends DefaultRaftTimerFactory {
@@ -30,29 +31,27 @@ public final class EngineTimers extends DefaultRaftTimerFactory {
 
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
-        return new PreVoteRetryTimer(new SingleTimeout(super.getElectionTimer(shared, name)));
+        return new PreVoteRetryTimer(new SingleTimeout(createTimer(name)));
     }
 
     @Override
     public Timer getVoteTimer(boolean shared, String name) {
-        return new SingleTimeout(super.getVoteTimer(shared, name));
+        return new SingleTimeout(createTimer(name));
     }
 
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new QuorumCheckTimer(
-                new SingleTimeout(super.getStepDownTimer(shared, name)), System::nanoTime);
+        return new QuorumCheckTimer(new SingleTimeout(createTimer(name)), System::nanoTime);
     }
 
     @Override
     public Timer getSnapshotTimer(boolean shared, String name) {
-        return new SingleTimeout(super.getSnapshotTimer(shared, name));
+        return new SingleTimeout(createTimer(name));
     }
 
     @Override
     public Scheduler getRaftScheduler(boolean shared, int workers, String name) {
-        return new EngineScheduler(
-                super.getRaftScheduler(shared, workers, name), RpcUtils::runInThread);
+        return new EngineScheduler(new TimerThread(name), EngineThreads.SENDERS);
     }
 
     /**

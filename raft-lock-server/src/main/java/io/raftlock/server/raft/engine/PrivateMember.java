@@ -3,13 +3,19 @@ package io.raftlock.server.raft.engine;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.FSMCallerImpl;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcUtils;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotExecutorImpl;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+
+import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.stream.Stream;
 
 /**
  * All private members of JRaft that the server uses. They are looked up together, so that a version
@@ -32,7 +38,11 @@ enum PrivateMember {
     APPLYING_INDEX(FSMCallerImpl.class, "applyingIndex"),
     SNAPSHOT_EXECUTOR(NodeImpl.class, "snapshotExecutor"),
     SNAPSHOT_INDEX(SnapshotExecutorImpl.class, "lastSnapshotIndex"),
-    COPIER_FUTURE(LocalSnapshotCopier.class, "future");
+    COPIER_FUTURE(LocalSnapshotCopier.class, "future"),
+    RESPONSE_POOL(AbstractClientService.class, "rpcExecutor"),
+    RPC_CLOSURE_POOL(RpcUtils.class, "RPC_CLOSURE_EXECUTOR"),
+    INTERNAL_CLOSURE_POOL(
+            nested(ThreadPoolsFactory.class, "InternalClosureExecutorHolder"), "INSTANCE");
 
     private final AccessibleObject member;
 
@@ -48,6 +58,13 @@ enum PrivateMember {
         member.setAccessible(true);
     }
 
+    private static Class<?> nested(Class<?> outer, String name) {
+        return Stream.of(outer.getDeclaredClasses())
+                .filter(inner -> inner.getSimpleName().equals(name))
+                .findAny()
+                .orElseThrow();
+    }
+
     /** Looks up all members, or throws {@link IllegalStateException}. */
     static void resolveAll() {
         try {
@@ -57,7 +74,7 @@ enum PrivateMember {
         }
     }
 
-    Object get(Object owner) {
+    Object get(@Nullable Object owner) {
         try {
             return ((Field) member).get(owner);
         } catch (IllegalAccessException impossible) {

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,10 +28,11 @@ final class RestingTimer implements Timer {
     private final ScheduledThreadPoolExecutor executor;
 
     RestingTimer(String name) {
-        executor = new ScheduledThreadPoolExecutor(1, Daemons.factory(name));
+        executor = new TimerThread(name);
         executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
@@ -43,7 +44,7 @@ final class RestingTimer implements Timer {
 
     @Override
     public Set<Timeout> stop() {
-        executor.shutdownNow();
+        executor.shutdown();
         return Set.of();
     }
 

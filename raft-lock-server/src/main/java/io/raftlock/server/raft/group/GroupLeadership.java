@@ -263,16 +263,8 @@ final class GroupLeadership {
                     Optional.of("another leadership transfer is under way: wait until it ends"));
             return;
         }
-        Thread thread =
-                Daemons.newThread(
-                        "raft-transfer", () -> onDone.accept(transferOnRequest(memberId, isFit)));
-        try {
-            thread.start();
-        } catch (OutOfMemoryError noThread) {
-            isTransferRequested.set(false);
-            onDone.accept(
-                    Optional.of(nodeId + " cannot start a thread: raise its limit on processes"));
-        }
+        Daemons.newThread("raft-transfer", () -> onDone.accept(transferOnRequest(memberId, isFit)))
+                .start();
     }
 
     /** Performs a requested transfer. Returns why it failed, or empty on success. */

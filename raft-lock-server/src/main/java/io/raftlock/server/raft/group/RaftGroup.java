@@ -29,6 +29,7 @@ import io.raftlock.server.raft.engine.CheckedStorage;
 import io.raftlock.server.raft.engine.Engine;
 import io.raftlock.server.raft.engine.EngineOptions;
 import io.raftlock.server.raft.engine.EnginePositions;
+import io.raftlock.server.raft.engine.EngineThreads;
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.GraceKeeper;
 import io.raftlock.server.raft.membership.GroupSettings;
@@ -271,7 +272,7 @@ public final class RaftGroup implements ReplicatedLog {
         } catch (NodeStartException failure) {
             abortStart();
             throw failure;
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | OutOfMemoryError failure) {
             abortStart();
             throw new NodeStartException(
                     "the engine failed to start with data directory %s (%s): see its messages above"
@@ -328,6 +329,7 @@ public final class RaftGroup implements ReplicatedLog {
         if (!isUp) {
             throw new IllegalStateException("the engine reported no cause");
         }
+        EngineThreads.replaceResponsePool(newNode);
     }
 
     private void abortStart() {
@@ -361,6 +363,11 @@ public final class RaftGroup implements ReplicatedLog {
             LOG.warn("No other member took over leadership when stopping");
         }
         halt();
+    }
+
+    /** Reports a fatal failure outside the group, under the same rules as one of its own. */
+    public void fail(String message, Throwable cause) {
+        failures.report(message, cause);
     }
 
     /** Stops at once, like a killed process: without draining, without a leadership transfer. */

@@ -5,9 +5,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.transport.ReplicationTrace;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -16,8 +15,7 @@ import java.util.concurrent.TimeUnit;
  * dedicated thread, which ends then.
  */
 public final class JoinWatch implements AutoCloseable {
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Daemons.factory("raft-join"));
+    private final ScheduledExecutorService thread = new TimerThread("raft-join");
     private final Node node;
     private final PeerId self;
     private final ReplicationTrace leaderRequests;

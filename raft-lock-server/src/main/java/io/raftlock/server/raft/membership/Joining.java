@@ -14,7 +14,7 @@ import io.raftlock.server.raft.membership.Enrollment.State;
 import io.raftlock.server.raft.storage.BootstrapPermit;
 import io.raftlock.server.raft.storage.DataDirectory;
 import io.raftlock.server.raft.transport.NettyRpcServer;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -55,8 +54,7 @@ public final class Joining {
     private final Path root;
     private final MemberRegistry registry;
     private final Rivals rivals;
-    private final ScheduledExecutorService rivalSearch =
-            Executors.newSingleThreadScheduledExecutor(Daemons.factory("raft-rivals"));
+    private final ScheduledExecutorService rivalSearch = new TimerThread("raft-rivals");
     private final Runnable onWaiting;
     private @Nullable DataDirectory openDirectory;
     private List<Answer> successorCheckAnswers = List.of();

@@ -23,7 +23,7 @@ import io.raftlock.server.raft.engine.NodeInternals;
 import io.raftlock.server.raft.membership.Bootstrap.Answer;
 import io.raftlock.server.raft.membership.Enrollment.State;
 import io.raftlock.server.raft.transport.Replication;
-import io.raftlock.thread.Daemons;
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,7 +126,7 @@ public final class MembershipChanger implements AutoCloseable {
         newcomers = new Newcomers(settings, registry);
         additionWatch = new AdditionWatch(replication);
         addressGuard = new ClientAddressGuard(settings.nodeId());
-        thread = new ScheduledThreadPoolExecutor(1, Daemons.factory("raft-members"));
+        thread = new TimerThread("raft-members");
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftlock.server.wire.Sockets;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ final class InboundLoops extends NioEventLoopGroup {
     private final Map<EventLoop, Integer> connections = new LinkedHashMap<>();
 
     InboundLoops(int count) {
-        super(count, new DefaultThreadFactory("raft-in", true));
+        super(count, Sockets.loopThreads("raft-in"));
         forEach(loop -> connections.put((EventLoop) loop, 0));
     }
 

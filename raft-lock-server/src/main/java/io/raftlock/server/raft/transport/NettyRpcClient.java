@@ -20,11 +20,11 @@ import com.google.protobuf.Message;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftlock.server.raft.engine.ElectionBackoff;
 import io.raftlock.server.raft.engine.Heartbeats;
 import io.raftlock.server.raft.engine.SnapshotAddress;
 import io.raftlock.server.wire.Sockets;
+import io.raftlock.thread.TimerThread;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,15 +72,15 @@ final class NettyRpcClient implements RpcClient {
     private final ConcurrentMap<Endpoint, PeerLinks> peers = new ConcurrentHashMap<>();
     private final List<ReplicatorGroup> replicatorGroups = new CopyOnWriteArrayList<>();
     private final HeartbeatResponses heartbeats = new HeartbeatResponses();
-    private final Future<?> reconnectTask;
+    private final TimerThread reconnects = new TimerThread("raft-connect");
     private volatile boolean isClosed;
 
     NettyRpcClient(TransportSettings settings, int connectTimeoutMillis) {
         this.settings = settings;
         this.bootstrap =
                 Sockets.client().option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis);
-        this.reconnectTask =
-                GlobalEventExecutor.INSTANCE.scheduleWithFixedDelay(
+        Future<?> _ =
+                reconnects.scheduleWithFixedDelay(
                         this::connectPeers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -148,7 +148,7 @@ final class NettyRpcClient implements RpcClient {
     @Override
     public void shutdown() {
         isClosed = true;
-        reconnectTask.cancel(false);
+        reconnects.shutdown();
         peers.values().forEach(PeerLinks::close);
         Sockets.stop(loops);
         Sockets.stop(heartbeatLoops);

@@ -4,25 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.core.Scheduler;
-import com.alipay.sofa.jraft.core.TimerManager;
 
 import io.raftlock.server.Patience;
+import io.raftlock.thread.TimerThread;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 class EngineSchedulerTest {
-    private final Scheduler timer = new TimerManager(1, "test");
+    private final TimerThread timer = new TimerThread("test");
 
     @AfterEach
     void stop() {
-        timer.shutdown();
+        timer.shutdownNow();
     }
 
     @Test
@@ -35,17 +33,6 @@ class EngineSchedulerTest {
         assertThat(sent.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
         lock.countDown();
         engines.shutdown();
-    }
-
-    @Test
-    void aHeartbeatIsSentEvenIfNoThreadIsFree() throws Exception {
-        Executor full =
-                task -> {
-                    throw new RejectedExecutionException("full");
-                };
-        CountDownLatch sent = new CountDownLatch(1);
-        new EngineScheduler(timer, full).schedule(sent::countDown, 0, TimeUnit.MILLISECONDS);
-        assertThat(sent.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     /** The engine computes delays from the wall clock. */

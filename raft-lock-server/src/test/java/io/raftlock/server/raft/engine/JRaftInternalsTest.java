@@ -13,14 +13,12 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.alipay.sofa.jraft.util.Utils;
-import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import com.google.protobuf.ByteString;
 
 import io.raftlock.server.Patience;
@@ -91,10 +89,7 @@ class JRaftInternalsTest {
 
     @Test
     void thePropertiesThatEngineSetsAreRead() throws IOException {
-        String readers =
-                constants(RpcUtils.class)
-                        + constants(Utils.class)
-                        + constants(DefaultRaftTimerFactory.class);
+        String readers = constants(Utils.class);
         assertThat(Engine.JRAFT_PROPERTIES.keySet())
                 .as("Engine.JRAFT_PROPERTIES")
                 .allMatch(readers::contains);

@@ -1,4 +1,4 @@
-package io.raftlock.server.raft.engine;
+package io.raftlock.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
