@@ -24,8 +24,7 @@ import java.util.Set;
         name = "delete",
         description = {
             "Deletes latches, reservations and the permit counts of resized semaphores.",
-            "Calls waiting for a deleted latch fail, and a reserved lock passes to its next waiter"
-                    + " at once."
+            "Calls waiting for a deleted latch fail. Holders of reservations and Redis keys cannot be notified, so these need --grace."
         },
         footer = {
             "  raft-lock delete import/7 --force",
@@ -62,6 +61,13 @@ final class DeleteCommand extends LeaderCommand {
             description = "Reason to record in the audit log.")
     private String reason = "";
 
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            description =
+                    "How long the holders of reservations and Redis keys may still be working. Their locks pass on after this time.")
+    private @Nullable Duration grace;
+
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
         String searchPrefix = searchPrefix();
@@ -84,6 +90,9 @@ final class DeleteCommand extends LeaderCommand {
                         .put("outcome", count == 0 ? "unchanged" : "done")
                         .put("deleted", count),
                 count == 0 ? "nothing to do" : "deleted " + formatEntryCount(count));
+        if (count > 0 && grace != null && grace.isPositive()) {
+            output.warn("reserved locks pass on within " + LockText.duration(grace.toMillis()));
+        }
         return ExitCode.OK;
     }
 
@@ -101,7 +110,14 @@ final class DeleteCommand extends LeaderCommand {
                                     cursor,
                                     ProtocolLimits.MAX_NAMES_PER_DELETE),
                             Response.Stored.class);
-            count += delete(leader, secret, selectNames(page, progress));
+            try {
+                count += delete(leader, secret, selectNames(page, progress));
+            } catch (CommandException failure) {
+                if (count > 0) {
+                    progress.showNow("deleted " + formatEntryCount(count) + " before this:");
+                }
+                throw failure;
+            }
             // An exact name sorts before all longer names with that prefix, so one page is enough.
             cursor = name == null ? page.cursor() : "";
             if (isForced && !cursor.isEmpty()) {
@@ -115,7 +131,10 @@ final class DeleteCommand extends LeaderCommand {
     private int delete(LeaderCalls leader, String secret, List<LockName> names)
             throws InterruptedException {
         return isForced && !names.isEmpty()
-                ? leader.ask(new Request.ForceDelete(secret, names, reason), Response.Deleted.class)
+                ? leader.ask(
+                                new Request.ForceDelete(
+                                        secret, names, reason, GracePeriods.millis(grace)),
+                                Response.Deleted.class)
                         .count()
                 : names.size();
     }

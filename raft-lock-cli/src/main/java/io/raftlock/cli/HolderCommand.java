@@ -55,6 +55,9 @@ final class HolderCommand extends LockViewCommand {
         if (oldest.sinceMillis() != 0) {
             lines.add("held for  " + seconds(view.clockMillis() - oldest.sinceMillis()));
         }
+        if (oldest.isBeingReleased()) {
+            lines.add("state     being released by an operator");
+        }
         if (oldest.untilMillis() != 0) {
             lines.add("ends in   " + seconds(oldest.untilMillis() - view.clockMillis()));
         }
@@ -73,7 +76,7 @@ final class HolderCommand extends LockViewCommand {
 
     private static List<String> row(String state, LockParty party, int totalPermits) {
         return List.of(
-                state,
+                state + LockText.releaseNote(party),
                 PrintableText.quoted(party.client().name()),
                 PrintableText.quoted(party.client().host()),
                 String.valueOf(party.client().pid()),

@@ -29,9 +29,16 @@ final class LockText {
     }
 
     static String party(LockParty party) {
-        return LockJson.isReservation(party)
-                ? "a reservation"
-                : client(party.client()) + " (session " + party.session() + ")";
+        String who =
+                LockJson.isReservation(party)
+                        ? "a reservation"
+                        : client(party.client()) + " (session " + party.session() + ")";
+        return who + releaseNote(party);
+    }
+
+    /** Returns a suffix for a holder that an operator is ending, and otherwise an empty string. */
+    static String releaseNote(LockParty party) {
+        return party.isBeingReleased() ? ", being released" : "";
     }
 
     /**

@@ -103,7 +103,10 @@ record LockView(
         String state = state();
         if (!lock.holders().isEmpty()) {
             LockParty oldestHolder = lock.holders().get(0);
-            state += LockJson.isReservation(oldestHolder) ? "" : " by " + LockText.holders(lock);
+            state +=
+                    LockJson.isReservation(oldestHolder)
+                            ? LockText.releaseNote(oldestHolder)
+                            : " by " + LockText.holders(lock);
             state += ", token " + oldestHolder.token();
             state +=
                     oldestHolder.untilMillis() == 0

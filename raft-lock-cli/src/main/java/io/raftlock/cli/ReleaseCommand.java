@@ -9,7 +9,6 @@ import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.server.config.DurationText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -103,11 +102,7 @@ final class ReleaseCommand extends OneLockCommand {
 
     @Override
     int run(LeaderCalls leader) throws InterruptedException {
-        if (grace != null && grace.toMillis() > ProtocolLimits.MAX_HOLD_MILLIS) {
-            throw new CommandException(
-                    "--grace: found %s, expected at most ten years"
-                            .formatted(DurationText.format(grace)));
-        }
+        long graceMillis = GracePeriods.millis(grace);
         requireMaxBytes("--reason", reason, ProtocolLimits.MAX_METADATA_BYTES);
         String secret = cluster.adminSecretIfAny();
         LockView initialView = LockView.fetch(leader, secret, name);
@@ -116,7 +111,6 @@ final class ReleaseCommand extends OneLockCommand {
                     initialView.summaryLine() + "; nothing was changed: add --force to release it");
         }
         List<Hold> holds = selectHolds(initialView);
-        long graceMillis = grace == null ? Request.ForceRelease.UNTIL_HEARD : grace.toMillis();
         LongFunction<Request.ForceRelease> requestFor =
                 holdToken ->
                         new Request.ForceRelease(

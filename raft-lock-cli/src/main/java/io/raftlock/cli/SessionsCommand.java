@@ -58,6 +58,6 @@ final class SessionsCommand extends LeaderCommand {
                         : LockText.duration(session.silentMillis()),
                 Integer.toString(session.holds()),
                 Integer.toString(session.waits()),
-                LockText.client(session.client()));
+                LockText.client(session.client()) + (session.isEnding() ? ", ending" : ""));
     }
 }

@@ -9,12 +9,15 @@ import io.raftlock.protocol.Right;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.config.PrintableText;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
@@ -95,6 +98,21 @@ final class UsersCommand {
             }
         }
 
+        /**
+         * Makes a change that ends the user's sessions. It does not wait for them to end, because
+         * the caller's own credentials may be the ones that it invalidates.
+         */
+        private void endSessions(UserChange change, @Nullable Duration grace)
+                throws InterruptedException {
+            Request request =
+                    new Request.ChangeUser(
+                            cluster.adminSecret(), change, GracePeriods.millis(grace));
+            try (LeaderCalls calls = cluster.openLeaderCalls()) {
+                GracePeriods.checkWaitsForClients(calls, grace, output);
+                calls.ask(request, Response.Done.class);
+            }
+        }
+
         private List<Response.User> list() throws InterruptedException {
             return read().users();
         }
@@ -172,15 +190,17 @@ final class UsersCommand {
             name = "renew",
             description =
                     "Gives a user a new secret and prints it. The old secret and any certificate stop working, and"
-                            + " the user's sessions end.",
+                            + " the user's sessions end, as with \"remove\".",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users renew billing > billing.secret")
     void renew(
             @Mixin CommonOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
+            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name,
+            @Option(names = "--grace", paramLabel = "TIME", description = GracePeriods.OF_SESSIONS)
+                    @Nullable Duration grace)
             throws InterruptedException {
         String secret = newSecret();
-        options.change(new UserChange.Renew(name, Login.hash(secret)));
+        options.endSessions(new UserChange.Renew(name, Login.hash(secret)), grace);
         show(options, "renewed the secret of", name, secret);
     }
 
@@ -215,14 +235,17 @@ final class UsersCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a user, which ends its sessions and releases their locks.",
+            description =
+                    "Removes a user, and tells its clients to stop. Their locks pass on when they confirm that they have, or when their leases have ended. Its reservations and Redis keys stay until they expire.",
             mixinStandardHelpOptions = true,
             footer = "  raft-lock users remove billing")
     void remove(
             @Mixin CommonOptions options,
-            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name)
+            @Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name,
+            @Option(names = "--grace", paramLabel = "TIME", description = GracePeriods.OF_SESSIONS)
+                    @Nullable Duration grace)
             throws InterruptedException {
-        options.change(new UserChange.Remove(name));
+        options.endSessions(new UserChange.Remove(name), grace);
         show(options, "removed", name, "");
     }
 

@@ -2,7 +2,9 @@ package io.raftlock.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlock.client.LockGrant;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.client.TokenStatus;
 import io.raftlock.server.LocalCluster;
 
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,13 @@ class HeldSafetyRulesTest {
             assertThat(run(node, "status").out()).contains("off until then: a forced release");
             assertThat(run(node, "status --json").json().get("safetyRulesOff"))
                     .extracting(rule -> rule.get("rule").asText())
-                    .containsExactly("SECRET_REQUIRED", "RELEASE_WAITS", "LONGEST_LEASE");
+                    .containsExactly(
+                            "SECRET_REQUIRED",
+                            "RELEASE_WAITS",
+                            "LONGEST_LEASE",
+                            "SESSION_END_WAITS",
+                            "DELETE_NEEDS_GRACE",
+                            "RELEASE_KEEPS_CLOCK");
             run(node, "users add ops --admin");
 
             run(node, "finalize-upgrade");
@@ -33,6 +41,24 @@ class HeldSafetyRulesTest {
             assertThat(run(node, "users list").out()).contains("secret or certificate");
             run(node, "users renew ops");
             assertThat(run(node, "users list").out()).contains("ops").doesNotContain("certificate");
+        }
+    }
+
+    @Test
+    void format9EndsASessionAtOnceAndSaysSo(@TempDir Path folder) throws IOException {
+        try (LocalCluster node =
+                        LocalCluster.in(folder).nodes(1).settings("hold-format: 9").start();
+                RaftLockClient client = node.client("billing")) {
+            LockGrant held = client.lock("job").acquire();
+
+            assertThat(run(node, "end-session " + client.sessionId().orElseThrow()).err())
+                    .contains("this is --grace 0s");
+
+            assertThat(client.validate("job", held.token())).isEqualTo(TokenStatus.STALE);
+            assertThat(run(node, "status --json").json().get("safetyRulesOff"))
+                    .extracting(rule -> rule.get("rule").asText())
+                    .containsExactly(
+                            "SESSION_END_WAITS", "DELETE_NEEDS_GRACE", "RELEASE_KEEPS_CLOCK");
         }
     }
 

@@ -289,7 +289,10 @@ class LockCommandsTest {
                                 .asInt())
                 .isEqualTo(249);
         assertThat(stock.lock("kept/job").tryLock()).isFalse();
-        assertThat(run(0, "delete --prefix kept/ --force").out()).isEqualTo("deleted 2 entries\n");
+        assertThat(run(2, "delete --prefix kept/ --force").err())
+                .contains("\"kept/job\" is a reservation", "--grace");
+        assertThat(run(0, "delete --prefix kept/ --force --grace 0s").out())
+                .isEqualTo("deleted 2 entries\n");
         assertThat(stock.lock("kept/job").tryLock()).isTrue();
     }
 
@@ -303,7 +306,7 @@ class LockCommandsTest {
         assertThat(run(0, "delete twice --kind semaphore --force").err())
                 .contains("is also a reservation");
         assertThat(run(0, "stored twice --limit 1 --json").json().get("entries")).hasSize(2);
-        run(0, "delete twice --force");
+        run(0, "delete twice --force --grace 0s");
         assertThat(run(0, "stored twice").out()).isEqualTo("no entries\n");
     }
 
@@ -316,6 +319,43 @@ class LockCommandsTest {
         assertThat(stock.describe("owned")).isEmpty();
         assertThat(run(0, "sessions --json").json().findValuesAsText("id")).doesNotContain(id);
         assertThat(run(0, "end-session " + id).out()).startsWith("nothing to do");
+    }
+
+    @Test
+    void aSessionWhoseJobDoesNotStopKeepsItsLockUntilTheOperatorGivesAGracePeriod()
+            throws Exception {
+        CompletableFuture<Void> isRunning = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        Runnable job =
+                () -> {
+                    isRunning.complete(null);
+                    mayEnd.join();
+                };
+        CompletableFuture<Void> ended =
+                CompletableFuture.runAsync(() -> billing.lock("stuck").run(job));
+        try {
+            assertThat(isRunning).succeedsWithin(Patience.LONG);
+            String id = billing.sessionId().orElseThrow().toString();
+
+            assertThat(run(8, "end-session " + id + " --wait 1s --reason hangs").out())
+                    .contains("has not ended yet");
+
+            for (String typed : List.of("lock stuck", "locks stuck", "holder stuck")) {
+                assertThat(run(0, typed).out()).contains("being released");
+            }
+            assertThat(run(0, "lock stuck --json").json().findValue("beingReleased").asBoolean())
+                    .isTrue();
+            assertThat(run(0, "sessions").out()).containsPattern(id + " .*, ending");
+            assertThat(stock.describe("stuck").orElseThrow().isBeingReleased()).isTrue();
+            assertThat(stock.details("stuck").orElseThrow().holders().get(0).isBeingReleased())
+                    .isTrue();
+
+            run(0, "end-session " + id + " --grace 0s");
+            assertThat(stock.describe("stuck")).isEmpty();
+        } finally {
+            mayEnd.complete(null);
+        }
+        assertThat(ended).failsWithin(Patience.LONG);
     }
 
     @Test

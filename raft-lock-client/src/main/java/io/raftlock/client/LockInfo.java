@@ -15,6 +15,7 @@ import io.raftlock.protocol.SessionId;
  * @param waiters the number of waiters
  * @param lastToken the greatest token that the holder can have; greater than {@code token} if the
  *     client caches the lock, because each local reuse gets a new token
+ * @param isBeingReleased whether an operator is ending the hold or its session
  */
 public record LockInfo(
         String name,
@@ -25,7 +26,32 @@ public record LockInfo(
         long clientPid,
         String metadata,
         int waiters,
-        FencingToken lastToken) {
+        FencingToken lastToken,
+        boolean isBeingReleased) {
+
+    /** Describes a lock that is not being released. */
+    public LockInfo(
+            String name,
+            FencingToken token,
+            SessionId session,
+            String clientName,
+            String clientHost,
+            long clientPid,
+            String metadata,
+            int waiters,
+            FencingToken lastToken) {
+        this(
+                name,
+                token,
+                session,
+                clientName,
+                clientHost,
+                clientPid,
+                metadata,
+                waiters,
+                lastToken,
+                false);
+    }
 
     /** Describes a lock that is not cached. */
     public LockInfo(

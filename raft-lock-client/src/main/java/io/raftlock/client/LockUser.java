@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param heldFor the time since the grant, excluding periods without a leader; empty for a waiter
  * @param left the maximum time left until the hold ends; empty if there is no limit
  * @param isCached whether the holder's client caches the lock; see {@link LockInfo#isCached}
+ * @param isBeingReleased whether an operator is ending the hold or its session
  */
 public record LockUser(
         Optional<SessionId> session,
@@ -31,7 +32,34 @@ public record LockUser(
         Optional<FencingToken> token,
         Optional<Duration> heldFor,
         Optional<Duration> left,
-        boolean isCached) {
+        boolean isCached,
+        boolean isBeingReleased) {
+
+    /** Describes a waiter, or a holder that is not being released. */
+    public LockUser(
+            Optional<SessionId> session,
+            String clientName,
+            String clientHost,
+            long clientPid,
+            String metadata,
+            int permits,
+            Optional<FencingToken> token,
+            Optional<Duration> heldFor,
+            Optional<Duration> left,
+            boolean isCached) {
+        this(
+                session,
+                clientName,
+                clientHost,
+                clientPid,
+                metadata,
+                permits,
+                token,
+                heldFor,
+                left,
+                isCached,
+                false);
+    }
 
     /** Describes a holder or waiter that does not cache the lock. */
     public LockUser(

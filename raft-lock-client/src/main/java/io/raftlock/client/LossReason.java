@@ -15,7 +15,7 @@ public enum LossReason {
      * exception message says which.
      */
     SESSION_EXPIRED,
-    /** The cluster reports that the session was closed, though not by this client. */
+    /** An operator has ended the session, removed its user, or renewed that user's secret. */
     SESSION_CLOSED,
     /** The {@link AcquireOptions#maxHold} time has elapsed. */
     MAX_HOLD_REACHED,

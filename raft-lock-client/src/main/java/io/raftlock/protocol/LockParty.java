@@ -13,6 +13,7 @@ package io.raftlock.protocol;
  * @param untilMillis the hold's deadline on the cluster clock; 0 for no time limit
  * @param lastToken the highest token that the holder can have: above {@code token} if it caches the
  *     lock
+ * @param isBeingReleased whether an operator is ending the hold or its session
  */
 public record LockParty(
         long token,
@@ -22,7 +23,22 @@ public record LockParty(
         int permits,
         long sinceMillis,
         long untilMillis,
-        long lastToken) {
+        long lastToken,
+        boolean isBeingReleased) {
+
+    /** Creates a party that is not being released. */
+    public LockParty(
+            long token,
+            SessionId session,
+            ClientMetadata client,
+            String metadata,
+            int permits,
+            long sinceMillis,
+            long untilMillis,
+            long lastToken) {
+        this(token, session, client, metadata, permits, sinceMillis, untilMillis, lastToken, false);
+    }
+
     /** Creates a party that does not cache the lock. */
     public LockParty(
             long token,
@@ -42,6 +58,20 @@ public record LockParty(
 
     LockParty withLastToken(long newLastToken) {
         return new LockParty(
-                token, session, client, metadata, permits, sinceMillis, untilMillis, newLastToken);
+                token,
+                session,
+                client,
+                metadata,
+                permits,
+                sinceMillis,
+                untilMillis,
+                newLastToken,
+                isBeingReleased);
+    }
+
+    /** Returns this holder as one that is being released, with that deadline. */
+    public LockParty beingReleased(long endMillis) {
+        return new LockParty(
+                token, session, client, metadata, permits, sinceMillis, endMillis, lastToken, true);
     }
 }

@@ -27,6 +27,8 @@ public final class MessageCodec {
             OptionalFields.writeExtras(out, acquire.extras());
         } else if (request instanceof Request.KeepAlive keepAlive && keepAlive.isCaughtUp()) {
             OptionalFields.writeCaughtUp(out);
+        } else if (request instanceof Request.EndsHolds ending) {
+            OptionalFields.writeGrace(out, ending);
         }
     }
 

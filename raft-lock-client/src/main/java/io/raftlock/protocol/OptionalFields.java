@@ -1,6 +1,7 @@
 package io.raftlock.protocol;
 
 import static io.raftlock.protocol.ProtocolLimits.MAX_ADDRESS_BYTES;
+import static io.raftlock.protocol.Request.ForceRelease.UNTIL_HEARD;
 import static io.raftlock.protocol.WireCodec.WIRE;
 
 import io.netty.buffer.ByteBuf;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param loginField field 2: the login of a {@link Request.Hello}; null if absent
  * @param recallField field 3: data about cached locks, encoded by {@link RecallCodec}; null if
  *     absent
- * @param marksField field 4: marks on the users in a list, encoded by {@link MarksCodec}; null if
- *     absent
+ * @param marksField field 4: marks on the items of a response, encoded by {@link MarksCodec}; null
+ *     if absent
  * @param isCaughtUp field 6, which has no value: see {@link Request.KeepAlive#isCaughtUp}
+ * @param graceMillis field 130: see {@link Request.EndsHolds}
  * @param extras the fields that are options of an acquire
  * @param firstUnsupported the number of the first field that the reader neither knows nor may skip,
  *     or 0
@@ -29,6 +31,7 @@ record OptionalFields(
         @Nullable ByteBuf recallField,
         @Nullable ByteBuf marksField,
         boolean isCaughtUp,
+        long graceMillis,
         ExtraTerms extras,
         int firstUnsupported) {
     /**
@@ -40,9 +43,10 @@ record OptionalFields(
     private static final int MEMBERS_FIELD_NUMBER = 1;
     private static final int LOGIN_FIELD_NUMBER = 2;
     private static final int CAUGHT_UP_FIELD_NUMBER = 6;
+    private static final int GRACE_FIELD_NUMBER = 130;
 
     private static final OptionalFields NONE =
-            new OptionalFields(null, null, null, null, false, ExtraTerms.NONE, 0);
+            new OptionalFields(null, null, null, null, false, UNTIL_HEARD, ExtraTerms.NONE, 0);
 
     /** Appends a field. */
     static void write(ByteBuf out, int number, byte[] value) {
@@ -76,6 +80,13 @@ record OptionalFields(
         out.writeByte(CAUGHT_UP_FIELD_NUMBER).writeShort(0);
     }
 
+    /** Appends the field if the request has a grace period. */
+    static void writeGrace(ByteBuf out, Request.EndsHolds request) {
+        if (request.graceMillis() != UNTIL_HEARD) {
+            append(out, GRACE_FIELD_NUMBER, () -> out.writeLong(request.graceMillis()));
+        }
+    }
+
     static void writeLogin(ByteBuf out, Login login) {
         append(out, LOGIN_FIELD_NUMBER, () -> WIRE.write(out, login));
     }
@@ -104,6 +115,7 @@ record OptionalFields(
         ByteBuf recallField = null;
         ByteBuf marksField = null;
         boolean isCaughtUp = false;
+        long graceMillis = UNTIL_HEARD;
         ExtraTerms extras = ExtraTerms.NONE;
         int firstUnsupported = 0;
         int previousNumber = 0;
@@ -127,6 +139,9 @@ record OptionalFields(
             } else if (number == CAUGHT_UP_FIELD_NUMBER) {
                 isCaughtUp = true;
                 requireEnd(value);
+            } else if (number == GRACE_FIELD_NUMBER) {
+                graceMillis = value.readLong();
+                requireEnd(value);
             } else if (option != null) {
                 extras = extras.with(option, value.readLong());
                 requireEnd(value);
@@ -141,6 +156,7 @@ record OptionalFields(
                 recallField,
                 marksField,
                 isCaughtUp,
+                graceMillis,
                 extras,
                 firstUnsupported);
     }
@@ -164,6 +180,9 @@ record OptionalFields(
 
     /** Returns the request with these fields merged in. */
     Request addTo(Request request) {
+        if (graceMillis != UNTIL_HEARD && request instanceof Request.EndsHolds ending) {
+            return ending.withGrace(graceMillis);
+        }
         if (isCaughtUp && request instanceof Request.KeepAlive keepAlive) {
             return new Request.KeepAlive(keepAlive.session(), keepAlive.pending(), true);
         }

@@ -111,7 +111,8 @@ final class RecallCodec {
                     lockHeld.metadata(),
                     lockHeld.waiters(),
                     Math.max(lockHeld.token(), lastToken),
-                    lastToken == IN_DOUBT);
+                    lastToken == IN_DOUBT,
+                    lockHeld.isBeingReleased());
         }
         if (response instanceof Response.LockDetails lock && lock.holders().size() == 1) {
             LockParty holder = lock.holders().get(0);

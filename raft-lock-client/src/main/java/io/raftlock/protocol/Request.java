@@ -283,8 +283,19 @@ public sealed interface Request {
      * Asks the leader to change a user. Safe to retry.
      *
      * @param secret the nodes' {@code admin-secret}, or empty
+     * @param graceMillis as in {@link EndSession}, for the sessions that the change ends
      */
-    record ChangeUser(String secret, UserChange change) implements Administrative {}
+    record ChangeUser(String secret, UserChange change, long graceMillis) implements EndsHolds {
+
+        public ChangeUser(String secret, UserChange change) {
+            this(secret, change, ForceRelease.UNTIL_HEARD);
+        }
+
+        @Override
+        public ChangeUser withGrace(long millis) {
+            return new ChangeUser(secret, change, millis);
+        }
+    }
 
     /**
      * Asks the leader for the users, in name order.
@@ -387,11 +398,24 @@ public sealed interface Request {
     }
 
     /**
-     * Ends the session of another client at once.
+     * Ends the session of another client. From log format 10, its holds last until the client
+     * closes the session or its lease has ended.
      *
-     * @param reason the reason for the audit log
+     * @param reason the reason for the audit log and the history
+     * @param graceMillis how long the holds last at most, or {@link ForceRelease#UNTIL_HEARD}
      */
-    record EndSession(String secret, SessionId session, String reason) implements Administrative {}
+    record EndSession(String secret, SessionId session, String reason, long graceMillis)
+            implements EndsHolds {
+
+        public EndSession(String secret, SessionId session, String reason) {
+            this(secret, session, reason, ForceRelease.UNTIL_HEARD);
+        }
+
+        @Override
+        public EndSession withGrace(long millis) {
+            return new EndSession(secret, session, reason, millis);
+        }
+    }
 
     /**
      * Asks the leader to transfer leadership. Answered once the successor is the leader.
@@ -437,11 +461,23 @@ public sealed interface Request {
      *
      * @param names between 1 and {@link ProtocolLimits#MAX_NAMES_PER_DELETE} names
      * @param reason the reason for the audit log
+     * @param graceMillis how long the reservations last at most. From log format 10, a request with
+     *     {@link ForceRelease#UNTIL_HEARD} is refused if it names one
      */
-    record ForceDelete(String secret, List<LockName> names, String reason)
-            implements Administrative {
+    record ForceDelete(String secret, List<LockName> names, String reason, long graceMillis)
+            implements EndsHolds {
+
         public ForceDelete {
             names = List.copyOf(names);
+        }
+
+        public ForceDelete(String secret, List<LockName> names, String reason) {
+            this(secret, names, reason, ForceRelease.UNTIL_HEARD);
+        }
+
+        @Override
+        public ForceDelete withGrace(long millis) {
+            return new ForceDelete(secret, names, reason, millis);
         }
     }
 
@@ -567,6 +603,15 @@ public sealed interface Request {
     sealed interface Administrative extends Request {
         /** Returns the nodes' {@code admin-secret}, or an empty string if the caller has none. */
         String secret();
+    }
+
+    /** A request that may end holds, and whose grace period travels as an optional field. */
+    sealed interface EndsHolds extends Administrative {
+
+        /** Returns the grace period, or {@link ForceRelease#UNTIL_HEARD} if there is none. */
+        long graceMillis();
+
+        EndsHolds withGrace(long millis);
     }
 
     /**

@@ -159,6 +159,7 @@ public sealed interface Response {
      * @param waiters the number of waiters
      * @param lastToken the highest token that the holder can have; above {@code token} if it caches
      *     the lock
+     * @param isBeingReleased see {@link LockParty}
      */
     record LockHeld(
             long token,
@@ -167,7 +168,8 @@ public sealed interface Response {
             String metadata,
             int waiters,
             long lastToken,
-            boolean isInDoubt)
+            boolean isInDoubt,
+            boolean isBeingReleased)
             implements Response {
         public LockHeld(
                 long token,
@@ -176,7 +178,7 @@ public sealed interface Response {
                 String metadata,
                 int waiters,
                 long lastToken) {
-            this(token, session, client, metadata, waiters, lastToken, false);
+            this(token, session, client, metadata, waiters, lastToken, false, false);
         }
 
         public LockHeld(

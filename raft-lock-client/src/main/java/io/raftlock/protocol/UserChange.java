@@ -13,7 +13,7 @@ public sealed interface UserChange {
     record Add(String name, String secretHash) implements UserChange {}
 
     /**
-     * Replaces the secret, which ends the sessions of the user.
+     * Replaces the secret, which ends the sessions of the user as {@link Request.EndSession} does.
      *
      * @param secretHash as in {@link Add}
      */

@@ -30,7 +30,7 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
     /**
      * How many components of a {@link LockParty} are in the body of {@link Response.LockDetails}.
-     * The remaining one, {@code lastToken}, is sent as an optional field.
+     * The others are sent as optional fields.
      */
     private static final int PARTY_COMPONENTS = 7;
 
@@ -74,6 +74,11 @@ final class WireCodec extends RecordCodec<ByteBuf, ByteBuf, ProtocolException> {
 
         // The body has only the first components; the rest are sent as optional fields.
         defineFirst(Request.KeepAlive.class, 2);
+        defineFirst(Request.ChangeUser.class, 2);
+        defineFirst(Request.EndSession.class, 3);
+        defineFirst(Request.ForceDelete.class, 3);
+        defineFirst(LockParty.class, 8);
+        defineFirst(SessionSummary.class, 7);
         defineFirst(Response.KeptAlive.class, 3);
         defineFirst(Response.LockHeld.class, 5);
         define(Response.Grant.class, WireCodec::readGrant, WireCodec::writeGrant);

@@ -56,7 +56,41 @@ class GoldenFramesTest {
         response(
                 "response.lock_held.in_doubt",
                 new Response.LockHeld(
-                        0x5005, SESSION, new ClientMetadata("", "", 0), "", 1, 0x5005, true));
+                        0x5005,
+                        SESSION,
+                        new ClientMetadata("", "", 0),
+                        "",
+                        1,
+                        0x5005,
+                        true,
+                        false));
+        ClientMetadata unnamed = new ClientMetadata("", "", 0);
+        response(
+                "response.lock_held.being_released",
+                new Response.LockHeld(0x5005, SESSION, unnamed, "", 1, 0x5005, false, true));
+        LockParty staying = new LockParty(0x5005, SESSION, unnamed, "", 1, 2, 0);
+        List<LockParty> parties = List.of(staying, staying.beingReleased(9));
+        List<LockSummary> summaries =
+                List.of(
+                        new LockSummary(
+                                NAME, LockMode.Kind.MUTEX, List.of(staying), 1, List.of(), 0),
+                        new LockSummary(NAME, LockMode.Kind.SEMAPHORE, parties, 2, List.of(), 0));
+        response(
+                "response.lock_details.being_released",
+                new Response.LockDetails(LockMode.Kind.SEMAPHORE, 2, 3, parties, 2, List.of(), 0));
+        response("response.locks.being_released", new Response.Locks(3, summaries, ""));
+        response("response.waits.being_released", new Response.Waits(3, summaries, true));
+        SessionSummary open = new SessionSummary(SESSION, unnamed, "", 500, 0, 1, 0);
+        response(
+                "response.sessions.ending",
+                new Response.Sessions(List.of(open, open.ending()), ""));
+        request("request.end_session.grace", new Request.EndSession("", SESSION, "", 0));
+        request(
+                "request.change_user.grace",
+                new Request.ChangeUser("", new UserChange.Remove("a"), 5_000));
+        request(
+                "request.force_delete.grace",
+                new Request.ForceDelete("", List.of(NAME), "", 5_000));
         request("request.keep_alive.empty", new Request.KeepAlive(SESSION, List.of()));
         request(
                 "request.acquire",

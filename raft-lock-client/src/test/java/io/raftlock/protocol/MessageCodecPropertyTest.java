@@ -114,7 +114,7 @@ class MessageCodecPropertyTest {
             @ForAll("requests") Request request,
             @ForAll("responses") Response response,
             @ForAll("ignorableFields") SortedMap<Integer, byte[]> fields,
-            @ForAll @IntRange(min = 130, max = 254) int required) {
+            @ForAll @IntRange(min = 131, max = 254) int required) {
         fields.put(required, new byte[] {1});
         fields.put(255, new byte[0]);
         assertThat(MessageCodec.decodeRequest(bytes(request, fields)))

@@ -125,6 +125,7 @@ public final class LockJson {
                 .put("token", Long.toString(holder.token()))
                 .put("lastToken", Long.toString(holder.lastToken()))
                 .put("cached", holder.isCached())
+                .put("beingReleased", holder.isBeingReleased())
                 .put("heldMillis", ageMillis(holder, clockMillis))
                 .put("leftMillis", leftMillis(holder.untilMillis(), clockMillis));
     }

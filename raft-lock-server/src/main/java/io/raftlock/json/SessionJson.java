@@ -30,7 +30,8 @@ public final class SessionJson {
                 .put("ttlMillis", session.ttlMillis())
                 .put("silentMillis", silentMillis)
                 .put("holds", session.holds())
-                .put("waits", session.waits());
+                .put("waits", session.waits())
+                .put("ending", session.isEnding());
     }
 
     static ObjectNode client(ClientMetadata client) {

@@ -167,7 +167,7 @@ final class Replay {
                     holds.expireReservation(expire.name(), position);
                 }
             }
-            case FORCE_DELETE -> {
+            case FORCE_DELETE, FORCE_DELETE_WITH_GRACE -> {
                 if (outcome instanceof Outcome.Done) {
                     LockName name = ((Command.ForceDelete) command).name();
                     stored.deleteLatch(name, position);
@@ -189,11 +189,15 @@ final class Replay {
                     quotas.set(((Command.SetQuota) command).quota());
                 }
             }
-            // No run removes a user, forces the holds of a session, or limits stored entries.
+            // No run removes a user, ends a session, forces holds by session or without a grace
+            // period, or limits stored entries.
             case CHECKPOINT_TTL,
                     SET_MEMBERSHIP,
                     RESTART_GRACE,
                     CHANGE_USER,
+                    CHANGE_USER_WITH_GRACE,
+                    END_SESSION,
+                    START_DEADLINES,
                     FORCE_RELEASE_OF_SESSION,
                     SET_QUOTA_OF_STORED,
                     SET_KEY_LIMITS,

@@ -59,7 +59,7 @@ final class OperatorEndpoints {
                         "sessionId",
                         "graceMillis",
                         "reason"),
-                Endpoint.post("/v1/end-session", this::endSession, "id", "reason"));
+                Endpoint.post("/v1/end-session", this::endSession, "id", "graceMillis", "reason"));
     }
 
     /** Builds a request from the caller's admin secret, which may be empty, and sends it. */
@@ -164,13 +164,7 @@ final class OperatorEndpoints {
     private CompletableFuture<ObjectNode> forceRelease(Call call) {
         LockName name = call.fields().name();
         long token = call.fields().token();
-        long graceMillis =
-                call.fields()
-                        .number(
-                                "graceMillis",
-                                0,
-                                MAX_REVOCATION_GRACE_MILLIS,
-                                Request.ForceRelease.UNTIL_HEARD);
+        long graceMillis = graceMillis(call);
         String reason = call.fields().text("reason", "");
         SessionId session =
                 call.fields().has("sessionId")
@@ -226,8 +220,18 @@ final class OperatorEndpoints {
     private CompletableFuture<ObjectNode> endSession(Call call) {
         SessionId id = sessionId(call, "id");
         String reason = call.fields().text("reason", "");
-        return ask(call, secret -> new Request.EndSession(secret, id, reason))
+        long graceMillis = graceMillis(call);
+        return ask(call, secret -> new Request.EndSession(secret, id, reason, graceMillis))
                 .thenApply(done -> Replies.object());
+    }
+
+    private static long graceMillis(Call call) {
+        return call.fields()
+                .number(
+                        "graceMillis",
+                        0,
+                        MAX_REVOCATION_GRACE_MILLIS,
+                        Request.ForceRelease.UNTIL_HEARD);
     }
 
     private static SessionId sessionId(Call call, String field) {

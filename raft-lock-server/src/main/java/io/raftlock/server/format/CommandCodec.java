@@ -37,6 +37,7 @@ final class CommandCodec {
                 out.writeLong(((Command.OpenSession) body).user());
                 DISK.writeFirst(out, body, 3);
             }
+            case CHANGE_USER, FORCE_DELETE -> DISK.writeFirst(out, body, 1);
             case FORCE_RELEASE -> DISK.writeFirst(out, body, 4);
             case RESIZE_SEMAPHORE -> DISK.writeFirst(out, body, 5);
             case COUNT_DOWN -> DISK.writeFirst(out, body, 6);
@@ -61,6 +62,7 @@ final class CommandCodec {
                     case TRANSACT -> TransactCodec.read(in);
                     case OPEN_SESSION -> DISK.readFirst(in, Command.OpenSession.class, 3);
                     case OPEN_SESSION_OF_USER -> readOpenSessionOfUser(in);
+                    case CHANGE_USER, FORCE_DELETE -> DISK.readFirst(in, kind.body(), 1);
                     case FORCE_RELEASE -> DISK.readFirst(in, Command.ForceRelease.class, 4);
                     case RESIZE_SEMAPHORE -> DISK.readFirst(in, kind.body(), 5);
                     case COUNT_DOWN -> DISK.readFirst(in, kind.body(), 6);

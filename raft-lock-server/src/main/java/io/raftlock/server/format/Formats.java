@@ -8,7 +8,7 @@ import io.raftlock.server.lock.Snapshot;
  */
 public final class Formats {
     /** The newest format that this version can read and write. */
-    public static final int NEWEST = Snapshot.SAFE_DEFAULTS_FORMAT;
+    public static final int NEWEST = Snapshot.ENDINGS_FORMAT;
 
     private Formats() {}
 }

@@ -8,6 +8,7 @@ import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.AnswerList;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Ending;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockRecord;
@@ -148,11 +149,7 @@ public final class SnapshotCodec {
                 hasLockKindsAndUsers(format)
                         ? readList(
                                 in.readCount(),
-                                () ->
-                                        DISK.readFirst(
-                                                in,
-                                                User.class,
-                                                userAndRecallComponentCount(format)))
+                                () -> DISK.readFirst(in, User.class, userComponentCount(format)))
                         : List.of(),
                 hasRecallsAndQuotas(format)
                         ? readList(in.readCount(), () -> DISK.read(in, Quota.class))
@@ -200,9 +197,7 @@ public final class SnapshotCodec {
         if (hasLockKindsAndUsers(snapshot.format())) {
             out.writeList(
                     snapshot.users(),
-                    user ->
-                            DISK.writeFirst(
-                                    out, user, userAndRecallComponentCount(snapshot.format())));
+                    user -> DISK.writeFirst(out, user, userComponentCount(snapshot.format())));
             if (hasRecallsAndQuotas(snapshot.format())) {
                 out.writeList(snapshot.quotas(), quota -> DISK.write(out, quota));
             }
@@ -248,7 +243,7 @@ public final class SnapshotCodec {
         if (hasRecallsAndQuotas(format)) {
             out.writeList(
                     session.recalls(),
-                    recall -> DISK.writeFirst(out, recall, userAndRecallComponentCount(format)));
+                    recall -> DISK.writeFirst(out, recall, recallComponentCount(format)));
         } else {
             Invariant.check(session.recalls().isEmpty(), "recalls require a newer format");
         }
@@ -259,6 +254,16 @@ public final class SnapshotCodec {
                     session.discardedIds().signum() == 0,
                     "discarded answers require a newer format");
         }
+
+        Ending ending = session.ending();
+        if (hasEndings(format)) {
+            out.writeBoolean(ending != null);
+            if (ending != null) {
+                DISK.write(out, ending);
+            }
+        } else {
+            Invariant.check(ending == null, "ending sessions require a newer format");
+        }
     }
 
     /** Returns how many leading record components of {@link KeyLimits} the format stores. */
@@ -266,9 +271,19 @@ public final class SnapshotCodec {
         return format >= Snapshot.NESTING_FORMAT ? 4 : 2;
     }
 
-    /** Format 9 added a fifth component to both {@link User} and {@link Recall}. */
-    private static int userAndRecallComponentCount(int format) {
+    private static int userComponentCount(int format) {
         return hasSafeDefaults(format) ? 5 : 4;
+    }
+
+    private static int recallComponentCount(int format) {
+        if (hasEndings(format)) {
+            return 6;
+        }
+        return hasSafeDefaults(format) ? 5 : 4;
+    }
+
+    private static boolean hasEndings(int format) {
+        return format >= Snapshot.ENDINGS_FORMAT;
     }
 
     private static boolean hasSafeDefaults(int format) {
@@ -307,11 +322,10 @@ public final class SnapshotCodec {
                                 in.readCount(),
                                 () ->
                                         DISK.readFirst(
-                                                in,
-                                                Recall.class,
-                                                userAndRecallComponentCount(format)))
+                                                in, Recall.class, recallComponentCount(format)))
                         : List.of(),
-                format >= Snapshot.DISCARDS_FORMAT ? readBits(in) : BigInteger.ZERO);
+                format >= Snapshot.DISCARDS_FORMAT ? readBits(in) : BigInteger.ZERO,
+                hasEndings(format) && in.readBoolean() ? DISK.read(in, Ending.class) : null);
     }
 
     private static AnswerList readAnswers(FieldReader in) throws IOException {

@@ -75,8 +75,20 @@ public final class Access {
      * precedence over the name in the client's metadata, which the client can choose freely.
      */
     public String clientName(long userId, ClientMetadata client) {
+        return clientName(nameOf(userId, null), client);
+    }
+
+    static String clientName(String userName, ClientMetadata client) {
+        return userName.isEmpty() || userName.equals(User.ANYONE.name()) ? client.name() : userName;
+    }
+
+    /** Returns the name of a session's user, or an empty string if it is unknown. */
+    String nameOf(long userId, @Nullable Ending ending) {
+        if (ending != null) {
+            return ending.userName();
+        }
         User user = find(userId);
-        return user == null || user.isAnyone() ? client.name() : user.name();
+        return user == null ? "" : user.name();
     }
 
     List<User> snapshot() {

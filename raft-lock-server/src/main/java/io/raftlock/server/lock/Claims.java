@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Grants and ends {@linkplain Claim claims}, keeping the lock table and the sessions consistent
@@ -87,16 +88,25 @@ final class Claims {
         // End the waits first. Otherwise a lock could be granted to a claim that is about to end,
         // and the next hold would get the same token.
         Set<LockName> awaited = new LinkedHashSet<>();
-        endedSessions.forEach(session -> endWaits(session, awaited));
+        endedSessions.forEach(session -> endWaits(session, _ -> true, awaited));
         endedSessions.forEach(session -> endHolds(position, session, cause));
         awaited.forEach(name -> admitWaiters(position, name));
     }
 
-    /** Ends the session's waits, and adds the names of their locks to {@code awaited}. */
-    private void endWaits(Session session, Set<LockName> awaited) {
+    /** Ends those waits of the sessions whose callers cannot be using the lock yet. */
+    void endWaitsWithoutTickets(LogPosition position, List<Session> endingSessions) {
+        Set<LockName> awaited = new LinkedHashSet<>();
+        endingSessions.forEach(session -> endWaits(session, wait -> wait.ticket() == 0, awaited));
+        awaited.forEach(name -> admitWaiters(position, name));
+    }
+
+    /** Ends the selected waits, and adds the names of their locks to {@code awaited}. */
+    private void endWaits(Session session, Predicate<Claim> isSelected, Set<LockName> awaited) {
         for (Claim claim : session.waits()) {
-            stopWaiting(session, claim);
-            awaited.addAll(claim.names());
+            if (isSelected.test(claim)) {
+                stopWaiting(session, claim);
+                awaited.addAll(claim.names());
+            }
         }
     }
 

@@ -64,8 +64,38 @@ public sealed interface Command {
     /**
      * Deletes any latch, resized semaphore or reservation that is stored under this name, on behalf
      * of an operator.
+     *
+     * @param graceMillis how long a reservation lasts at most. With {@link
+     *     Request.ForceRelease#UNTIL_HEARD}, a reservation is refused
      */
-    record ForceDelete(LockName name) implements Command {}
+    record ForceDelete(LockName name, long graceMillis) implements Command {
+
+        public ForceDelete(LockName name) {
+            this(name, Request.ForceRelease.UNTIL_HEARD);
+        }
+
+        @Override
+        public Kind kind() {
+            return graceMillis == Request.ForceRelease.UNTIL_HEARD
+                    ? Kind.FORCE_DELETE
+                    : Kind.FORCE_DELETE_WITH_GRACE;
+        }
+    }
+
+    /**
+     * Marks a session as ending, on behalf of an operator; see {@link SessionEndings}.
+     *
+     * @param graceMillis how long its holds last at most, or {@link
+     *     Request.ForceRelease#UNTIL_HEARD}
+     */
+    record EndSession(SessionId session, long graceMillis) implements Command {}
+
+    /**
+     * Starts the {@link PendingDeadlines} that the leader had applied when it proposed this.
+     *
+     * @param appliedIndex the leader's last applied entry at that time
+     */
+    record StartDeadlines(long appliedIndex) implements Command {}
 
     /**
      * Ends the lock's holds that have this token and have reached their time limit on the cluster
@@ -102,8 +132,24 @@ public sealed interface Command {
      */
     record RestartGrace(long tokenFloor, long graceMillis) implements Command {}
 
-    /** Changes a user or its rights. */
-    record ChangeUser(UserChange change) implements Command {}
+    /**
+     * Changes a user or its rights.
+     *
+     * @param graceMillis as in {@link EndSession}, for the sessions that the change ends
+     */
+    record ChangeUser(UserChange change, long graceMillis) implements Command {
+
+        public ChangeUser(UserChange change) {
+            this(change, Request.ForceRelease.UNTIL_HEARD);
+        }
+
+        @Override
+        public Kind kind() {
+            return graceMillis == Request.ForceRelease.UNTIL_HEARD
+                    ? Kind.CHANGE_USER
+                    : Kind.CHANGE_USER_WITH_GRACE;
+        }
+    }
 
     /**
      * Revokes a lock from its holders on behalf of an operator.
@@ -187,7 +233,15 @@ public sealed interface Command {
                     || kind == Kind.FORCE_RELEASE_OF_SESSION
                     || kind == Kind.FORCE_DELETE
                     || kind == Kind.CLOSE_SESSION
-                    || kind == Kind.CHANGE_USER;
+                    || kind == Kind.CHANGE_USER
+                    || kind == Kind.END_SESSION
+                    || kind == Kind.CHANGE_USER_WITH_GRACE
+                    || kind == Kind.FORCE_DELETE_WITH_GRACE;
+        }
+
+        @Override
+        public int requiredFormat() {
+            return Math.max(kind().format(), command.requiredFormat());
         }
     }
 
@@ -355,6 +409,10 @@ public sealed interface Command {
          */
         SET_KEY_LIMITS_WITH_GRACE(37, Snapshot.NESTING_FORMAT, SetKeyLimits.class),
         DISCARD_ANSWERS(38, Snapshot.DISCARDS_FORMAT, DiscardAnswers.class),
+        END_SESSION(39, Snapshot.ENDINGS_FORMAT, EndSession.class),
+        CHANGE_USER_WITH_GRACE(40, Snapshot.ENDINGS_FORMAT, ChangeUser.class),
+        FORCE_DELETE_WITH_GRACE(41, Snapshot.ENDINGS_FORMAT, ForceDelete.class),
+        START_DEADLINES(42, Snapshot.ENDINGS_FORMAT, StartDeadlines.class),
         MALFORMED(0, 1, Malformed.class);
 
         private static final KindTable<Kind> TABLE =

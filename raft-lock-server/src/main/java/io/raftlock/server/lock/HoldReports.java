@@ -52,8 +52,6 @@ public final class HoldReports {
     /** Whether the current command closes a session whose client has given up its lease. */
     private boolean hasClientGivenUp;
 
-    private record Operator(String name, String reason) {}
-
     HoldReports(Sessions sessions, Access access, Locks locks, long position) {
         this.sessions = sessions;
         this.access = access;
@@ -161,6 +159,10 @@ public final class HoldReports {
             return;
         }
         Operator endedBy = operator == null ? forcingOperator : operator;
+        Ending ending = endingOf(hold);
+        if (endedBy == null && ending != null) {
+            endedBy = ending.operator();
+        }
         Outcome outcome = outcome(hold, cause, endedBy != null);
         for (LockName name : claim.names()) {
             HoldRecord.Id id = new HoldRecord.Id(entryPosition, ordinal++);
@@ -170,9 +172,6 @@ public final class HoldReports {
     }
 
     private Outcome outcome(Grant hold, Outcome cause, boolean hasOperator) {
-        if (cause == Outcome.SESSION_EXPIRED) {
-            return cause;
-        }
         if (hasOperator || removedUser != null || isRecalledByForce(hold) || isRevokedKey(hold)) {
             return Outcome.FORCED;
         }
@@ -182,6 +181,19 @@ public final class HoldReports {
         return cause == Outcome.RELEASED && hold.isExpired(clockMillis)
                 ? Outcome.TIME_LIMIT
                 : cause;
+    }
+
+    /** Whether an operator is ending the hold, by a forced release or with its session. */
+    boolean isBeingReleased(Grant hold) {
+        return hold.isReservation()
+                ? isRevokedKey(hold) || forcedReleases.containsKey(hold)
+                : isRecalledByForce(hold) || endingOf(hold) != null;
+    }
+
+    private @Nullable Ending endingOf(Grant hold) {
+        return hold.isReservation() || !sessions.hasEndings()
+                ? null
+                : sessions.get(hold.claim().session()).ending();
     }
 
     private boolean isRecalledByForce(Grant hold) {
@@ -211,16 +223,16 @@ public final class HoldReports {
             @Nullable Operator endedBy) {
         SessionId sessionId = hold.claim().session();
         ClientMetadata client;
-        User user;
+        String user;
         if (hold.isReservation()) {
             // A reservation has no session. It records only the name that its quota is charged to,
             // which is the user name if the client was authenticated.
             client = new ClientMetadata(hold.toEntry().client(), "", 0);
-            user = access.find(client.name());
+            user = access.find(client.name()) == null ? "" : client.name();
         } else {
             Session session = sessions.get(sessionId);
             client = session.metadata();
-            user = removedUser == null ? access.find(session.user()) : removedUser;
+            user = removedUser == null ? session.userName(access) : removedUser.name();
         }
         return new HoldRecord(
                 id,
@@ -230,7 +242,7 @@ public final class HoldReports {
                 hold.lastToken(),
                 sessionId,
                 client,
-                user == null || user.isAnyone() ? "" : user.name(),
+                user.equals(User.ANYONE.name()) ? "" : user,
                 hold.claim().lock().metadata(),
                 hold.sinceMillis(),
                 outcome == Outcome.HELD ? 0 : clockMillis,

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 
 /**
  * Lists locks and sessions for operators. Each call visits a bounded number of them, because no log
@@ -33,20 +34,23 @@ public final class Inventory {
     private final Sessions sessions;
     private final Locks locks;
     private final Access access;
+    private final HoldReports reports;
     private final ToLongFunction<Claim> waitingSinceMillis;
 
-    Inventory(Sessions sessions, Locks locks, Access access) {
-        this(sessions, locks, access, wait -> 0);
+    Inventory(Sessions sessions, Locks locks, Access access, HoldReports reports) {
+        this(sessions, locks, access, reports, wait -> 0);
     }
 
     private Inventory(
             Sessions sessions,
             Locks locks,
             Access access,
+            HoldReports reports,
             ToLongFunction<Claim> waitingSinceMillis) {
         this.sessions = sessions;
         this.locks = locks;
         this.access = access;
+        this.reports = reports;
         this.waitingSinceMillis = waitingSinceMillis;
     }
 
@@ -56,7 +60,7 @@ public final class Inventory {
      * @param sinceMillis returns a time on the cluster clock, or 0 if it is unknown
      */
     public Inventory withWaitTimes(ToLongFunction<Claim> sinceMillis) {
-        return new Inventory(sessions, locks, access, sinceMillis);
+        return new Inventory(sessions, locks, access, reports, sinceMillis);
     }
 
     /**
@@ -68,10 +72,15 @@ public final class Inventory {
         return locks.copyAfter(sequence, destination);
     }
 
-    /** Returns the session's client, or null if the session is not open. */
+    /**
+     * Returns the session's client, or null if that is not enough to describe its holds: the
+     * session has ended, or some of them may be being released.
+     */
     @Nullable ClientMetadata clientOf(SessionId id) {
         Session session = sessions.find(id);
-        return session == null ? null : session.metadata();
+        return session == null || session.isEnding() || session.recalls().hasPending()
+                ? null
+                : session.metadata();
     }
 
     /**
@@ -206,11 +215,32 @@ public final class Inventory {
 
     private LockParty waitingParty(Claim wait) {
         // Describe the wait as a hold without a token or a deadline.
-        return party(new Grant(wait, 0, waitingSinceMillis.applyAsLong(wait), 0));
+        return party(
+                new Grant(wait, 0, waitingSinceMillis.applyAsLong(wait), 0),
+                sessions.client(wait.session()));
     }
 
-    private LockParty party(Grant hold) {
-        return party(hold, sessions.client(hold.claim().session()));
+    /** Describes a current hold. */
+    public LockParty party(Grant hold) {
+        LockParty party = party(hold, sessions.client(hold.claim().session()));
+        return reports.isBeingReleased(hold) ? party.beingReleased(forcedEndMillis(hold)) : party;
+    }
+
+    /** Returns the earliest of the hold's deadlines, with an estimate for one that is pending. */
+    private long forcedEndMillis(Grant hold) {
+        Session session = sessions.find(hold.claim().session());
+        if (session == null) {
+            return hold.deadlineMillis();
+        }
+
+        Recall recall = session.recalls().forcedRecall(hold.claim().number());
+        return LongStream.of(
+                        hold.deadlineMillis(),
+                        session.endMillis(),
+                        recall == null || hold.isCached() ? 0 : recall.deadlineMillis())
+                .filter(millis -> millis != 0)
+                .min()
+                .orElse(0);
     }
 
     static LockParty party(Grant hold, ClientMetadata client) {
@@ -239,16 +269,16 @@ public final class Inventory {
         long cursor = afterId;
         int visitedCount = 0;
         for (Session session : sessions.after(new SessionId(afterId))) {
-            User user = access.find(session.user());
             SessionSummary summary =
                     new SessionSummary(
                             session.id(),
                             session.metadata(),
-                            user == null ? "" : user.name(),
+                            session.userName(access),
                             session.ttlMillis(),
                             silentMillis.apply(session.id()),
                             session.holdCount(),
-                            session.waitCount());
+                            session.waitCount(),
+                            session.isEnding());
             visitedCount++;
             if (visitedCount > MAX_VISITED || !page.test(summary)) {
                 return OptionalLong.of(cursor);

@@ -33,7 +33,7 @@ public final class KeyReads {
     /** Whether the session is open and its user may acquire all these locks. */
     public boolean mayUse(SessionId id, List<LockName> names) {
         Session session = sessions.find(id);
-        return session != null && access.mayAcquire(session, names);
+        return session != null && !session.isEnding() && access.mayAcquire(session, names);
     }
 
     /** Whether a user, or an anonymous caller if the name is null, may acquire the lock. */

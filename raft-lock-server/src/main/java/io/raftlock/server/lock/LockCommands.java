@@ -110,6 +110,29 @@ final class LockCommands {
         };
     }
 
+    /** Deletes what is stored under a name, and revokes a reservation as a forced release does. */
+    Outcome forceDelete(LogPosition position, Command.ForceDelete delete, Operator operator) {
+        if (!RequestBounds.isGracePeriod(delete.graceMillis())) {
+            return new Outcome.Refused(ErrorCode.MALFORMED);
+        }
+        Grant hold = locks.oldestGrant(delete.name());
+        if (hold == null || !hold.isReservation()) {
+            return storedCommands.forceDelete(position, delete.name());
+        }
+
+        boolean hasGrace = delete.graceMillis() != Request.ForceRelease.UNTIL_HEARD;
+        if (!hasGrace && rules.protectsReservationsFromDeletion()) {
+            return Recalls.RESERVATION_NEEDS_GRACE;
+        }
+        Outcome _ = storedCommands.forceDelete(position, delete.name());
+        if (delete.graceMillis() > 0) {
+            recalls.revokeReservation(hold, clockMillis, delete.graceMillis(), operator.reason());
+        } else {
+            claims.endReservation(position, hold, HoldRecord.Outcome.FORCED);
+        }
+        return new Outcome.Done();
+    }
+
     /** Removes expired holds, latches and permit counts before a request sees them. */
     private void endExpired(LogPosition position, List<LockName> names) {
         if (!rules.isLegacy()) {
@@ -264,7 +287,9 @@ final class LockCommands {
         // An extension must not postpone a forced release. The forced release's deadline may
         // be in the past, because a cached hold does not expire when that deadline passes.
         long latestMillis =
-                forced == null ? Long.MAX_VALUE : Math.max(clockMillis, forced.deadlineMillis());
+                forced == null || forced.isDeadlinePending()
+                        ? Long.MAX_VALUE
+                        : Math.max(clockMillis, forced.deadlineMillis());
         Grant extendedHold =
                 hold.withDeadline(Math.min(latestMillis, clockMillis + extend.holdMillis()));
         locks.replace(hold, extendedHold);

@@ -43,7 +43,8 @@ public final class LockScan {
 
     /**
      * The summaries made in the second read, for the locks that are mutable or whose holder has no
-     * open session. A summary is empty if its lock no longer existed.
+     * {@linkplain Inventory#clientOf ordinary} session. A summary is empty if its lock no longer
+     * existed.
      */
     private final Map<Lock, Optional<LockSummary>> rereadSummaries = new LinkedHashMap<>();
 

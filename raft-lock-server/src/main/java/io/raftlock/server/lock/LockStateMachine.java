@@ -44,6 +44,8 @@ public final class LockStateMachine {
     private final Claims claims;
     private final LockCommands lockCommands;
     private final SessionCommands sessionCommands;
+    private final SessionEndings endings;
+    private final PendingDeadlines pendingDeadlines = new PendingDeadlines();
 
     /**
      * Offsets tokens and session ids, so that those of a restored cluster exceed all earlier ones.
@@ -80,7 +82,7 @@ public final class LockStateMachine {
         availability = new Availability(locks);
         access = new Access(snapshot.users());
         reports = new HoldReports(sessions, access, locks, positionOf(snapshot.appliedIndex()));
-        recalls = new Recalls(sessions, locks, rules, reports);
+        recalls = new Recalls(sessions, locks, rules, reports, pendingDeadlines);
         quotas = new Quotas(snapshot.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epoch, reports);
         waits = new Waits(sessions, locks, claims, budget, rules);
@@ -89,12 +91,16 @@ public final class LockStateMachine {
         appliedIndex = snapshot.appliedIndex();
         clockMillis = snapshot.clockMillis();
         membership = snapshot.membership();
-        sessionCommands = new SessionCommands(sessions, access, quotas, claims, rules, epoch);
+        sessionCommands = new SessionCommands(sessions, access, quotas, claims, epoch);
+        endings =
+                new SessionEndings(
+                        sessions, sessionCommands, access, claims, pendingDeadlines, rules);
         keyReads = new KeyReads(sessions, access, locks, lockCommands.keys());
-        inventory = new Inventory(sessions, locks, access);
+        inventory = new Inventory(sessions, locks, access, reports);
         tickets = new Tickets(sessions, locks, access);
         for (SessionRecord saved : snapshot.sessions()) {
-            String client = access.clientName(saved.user(), saved.metadata());
+            String client = saved.clientName(access);
+            pendingDeadlines.restore(saved);
             sessions.add(
                     new Session(saved, sessions.countNewSession(client), sessions.blockedOwners()));
         }
@@ -135,13 +141,14 @@ public final class LockStateMachine {
         Applied effect = new Applied(outcomes, notices, new ArrayList<>());
         lockCommands.begin(clockMillis, notices);
         sessionCommands.begin(clockMillis, notices);
+        endings.begin(notices);
         claims.begin(clockMillis, effect);
         budget.beginEntry();
         reports.beginEntry(positionOf(index), clockMillis);
         for (Command command : entry.commands()) {
             LogPosition position = LogPosition.of(index, outcomes.size());
             budget.beginCommand();
-            outcomes.add(apply(position, command));
+            outcomes.add(apply(position, command, Operator.UNKNOWN));
             reports.endCommand();
             setPassing.afterCommand(position);
         }
@@ -156,7 +163,7 @@ public final class LockStateMachine {
         return epoch.numberAt(LogPosition.of(index, 0));
     }
 
-    private Outcome apply(LogPosition position, Command command) {
+    private Outcome apply(LogPosition position, Command command, Operator operator) {
         return switch (command) {
             case Command.OpenSession open ->
                     sessionCommands.openSession(position, open, isInGracePeriod());
@@ -166,20 +173,24 @@ public final class LockStateMachine {
             case Command.ResetTtl reset -> sessionCommands.resetTtl(position, reset);
             case Command.Numbered numbered -> applyOnce(position, numbered);
             case Command.ExpireHold expire -> claims.expireHold(position, expire);
-            case Command.ForceDelete delete ->
-                    lockCommands.stored().forceDelete(position, delete.name());
+            case Command.ForceDelete delete -> lockCommands.forceDelete(position, delete, operator);
             case Command.ForceRelease release ->
-                    recalls.forceRelease(release, clockMillis, notices);
+                    recalls.forceRelease(position, release, clockMillis, notices);
+            case Command.EndSession end -> endings.endSession(position, end, operator);
+            case Command.StartDeadlines start -> startDeadlines(start);
             case Command.SetQuota set -> quotas.set(set.quota());
             case Command.SetKeyLimits set -> lockCommands.keys().setLimits(set.limits());
             case Command.Stamp _ -> doDeferredWork(position);
             case Command.RaiseFormat raise -> raiseFormat(position, raise);
             case Command.SetMembership set -> setMembership(position, set);
             case Command.RestartGrace restart -> sessionCommands.restartGrace(position, restart);
-            case Command.ChangeUser change -> sessionCommands.changeUser(position, change);
+            case Command.ChangeUser change -> endings.changeUser(position, change, operator);
             case Command.Attributed attributed -> {
                 reports.attribute(attributed);
-                yield apply(position, attributed.command());
+                yield apply(
+                        position,
+                        attributed.command(),
+                        new Operator(attributed.user(), attributed.reason()));
             }
             case Command.AnnounceClock announce -> {
                 reports.announce(announce);
@@ -260,8 +271,24 @@ public final class LockStateMachine {
     /** Returns the name of the user that opened the session; empty if it is not open. */
     public String userOf(SessionId id) {
         Session session = sessions.find(id);
-        User user = session == null ? null : access.find(session.user());
-        return user == null ? "" : user.name();
+        return session == null ? "" : session.userName(access);
+    }
+
+    /** Whether an operator is ending the session, so that its lease must not be renewed. */
+    public boolean isEnding(SessionId id) {
+        Session session = sessions.hasEndings() ? sessions.find(id) : null;
+        return session != null && session.isEnding();
+    }
+
+    public boolean hasEndingSessions() {
+        return sessions.hasEndings();
+    }
+
+    /** Returns the command that starts the {@link PendingDeadlines}, or empty if there are none. */
+    public Optional<Command> startingDeadlines() {
+        return pendingDeadlines.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Command.StartDeadlines(appliedIndex));
     }
 
     /**
@@ -391,7 +418,9 @@ public final class LockStateMachine {
 
     private boolean isNew(Request.Numbered request) {
         Session session = sessions.find(request.session());
-        return session != null && session.requests().answerTo(request.number()) == null;
+        return session != null
+                && !session.isEnding()
+                && session.requests().answerTo(request.number()) == null;
     }
 
     public int sessionCount() {
@@ -420,12 +449,14 @@ public final class LockStateMachine {
         return !locks.totals().deadlines().isEmpty()
                 || locks.totals().stored().hasDeadlines()
                 || sessions.hasCheckpoints()
+                || sessions.hasEndings()
                 || isInGracePeriod();
     }
 
     /** Whether a {@link Command.Stamp} at the given cluster time would have work to do. */
     public boolean hasDeferredWork(long clockMillis) {
         return !locks.deferred().isEmpty()
+                || sessions.hasOverdueEnding(clockMillis)
                 || locks.totals().stored().firstExpired(clockMillis) != null
                 || (!rules.isLegacy() && setPassing.isReviewDue(clockMillis));
     }
@@ -534,7 +565,12 @@ public final class LockStateMachine {
         if (session == null) {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
-        sessions.touch(session, position);
+        if (!session.isEnding()) {
+            sessions.touch(session, position);
+        } else if (!(request instanceof Request.Release
+                || request instanceof Request.CancelAcquire)) {
+            return Ending.REFUSAL;
+        }
         if (request.number() <= 0 || request.answeredUpTo() >= request.number()) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
@@ -547,7 +583,7 @@ public final class LockStateMachine {
             return new Outcome.Refused(ErrorCode.TOO_MANY_REQUESTS);
         }
         Outcome outcome =
-                !access.isOn() || access.mayAcquire(session, command.used())
+                !access.isOn() || session.isEnding() || access.mayAcquire(session, command.used())
                         ? lockCommands.perform(position, session, command)
                         : new Outcome.Refused(ErrorCode.DENIED);
         session.requests().put(request.number(), outcome);
@@ -556,10 +592,23 @@ public final class LockStateMachine {
     }
 
     private Outcome doDeferredWork(LogPosition position) {
+        endings.endOverdue(position, budget);
         claims.admitDeferred(position);
         lockCommands.stored().expireSome(position, budget);
         if (!rules.isLegacy()) {
             setPassing.reviewIfDue(position);
+        }
+        return new Outcome.Done();
+    }
+
+    private Outcome startDeadlines(Command.StartDeadlines start) {
+        for (PendingDeadlines.Pending pending : pendingDeadlines.takeUpTo(start.appliedIndex())) {
+            Session session = sessions.find(pending.session());
+            if (session != null && pending.number() == PendingDeadlines.WHOLE_SESSION) {
+                endings.startDeadline(session);
+            } else if (session != null) {
+                recalls.startDeadline(session, pending, clockMillis);
+            }
         }
         return new Outcome.Done();
     }

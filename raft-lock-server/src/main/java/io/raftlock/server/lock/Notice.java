@@ -10,6 +10,9 @@ public sealed interface Notice {
     record SessionStarted(SessionId session, long ttlMillis, ClientMetadata client)
             implements Notice {}
 
+    /** An operator is ending the session, which keeps its holds for now. */
+    record SessionEnding(SessionId session) implements Notice {}
+
     record SessionEnded(SessionId session, EndReason reason) implements Notice {}
 
     /**
@@ -44,6 +47,7 @@ public sealed interface Notice {
     default Kind kind() {
         return switch (this) {
             case SessionStarted _ -> Kind.SESSION_STARTED;
+            case SessionEnding _ -> Kind.SESSION_ENDING;
             case SessionEnded _ -> Kind.SESSION_ENDED;
             case WaiterGranted _ -> Kind.WAITER_GRANTED;
             case WaiterRefused _ -> Kind.WAITER_REFUSED;
@@ -54,6 +58,7 @@ public sealed interface Notice {
 
     enum Kind {
         SESSION_STARTED,
+        SESSION_ENDING,
         SESSION_ENDED,
         WAITER_GRANTED,
         HOLD_ENDED,

@@ -12,9 +12,24 @@ import io.raftlock.protocol.ProtocolLimits;
  * @param isEnforced whether the cluster has ended the hold, which its client may not know yet
  * @param isImmediate whether the holder must stop as soon as it hears of the recall. The grace
  *     period then only outlasts the lease of a holder that does not hear of it. Since format 9
+ * @param noticeIndex the log index of the forced release while its {@linkplain PendingDeadlines
+ *     deadline is pending}, and 0 afterwards. Until then, {@code graceEndMillis} is only an
+ *     estimate. Since format 10
  */
 public record Recall(
-        long number, long token, long graceEndMillis, boolean isEnforced, boolean isImmediate) {
+        long number,
+        long token,
+        long graceEndMillis,
+        boolean isEnforced,
+        boolean isImmediate,
+        long noticeIndex) {
+
+    /** Creates a recall whose deadline is not pending. */
+    public Recall(
+            long number, long token, long graceEndMillis, boolean isEnforced, boolean isImmediate) {
+        this(number, token, graceEndMillis, isEnforced, isImmediate, 0);
+    }
+
     /** Creates a recall that is not immediate. */
     public Recall(long number, long token, long graceEndMillis, boolean isEnforced) {
         this(number, token, graceEndMillis, isEnforced, false);
@@ -23,6 +38,10 @@ public record Recall(
     /** Whether this is a forced release. */
     public boolean isForced() {
         return graceEndMillis != 0;
+    }
+
+    boolean isDeadlinePending() {
+        return noticeIndex != 0;
     }
 
     /** Returns the cluster time at which a forced release ends an uncached hold. */

@@ -2,14 +2,15 @@ package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
-import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
+import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -17,15 +18,27 @@ import java.util.stream.Stream;
  * Recall}) when others request them, and applies forced releases. Owned by the state machine.
  */
 final class Recalls {
+
+    static final Outcome.Refused RESERVATION_NEEDS_GRACE =
+            new Outcome.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "the holder of a reservation or Redis key cannot be notified: say how long it may still be working, with --grace (graceMillis over HTTP)");
     private final Sessions sessions;
     private final Locks locks;
     private final Rules rules;
     private final HoldReports reports;
+    private final PendingDeadlines pendingDeadlines;
 
     /** Holds that have asked for spare tokens in the entry that is being applied. */
     private final List<Claim> tokenRequests = new ArrayList<>();
 
-    Recalls(Sessions sessions, Locks locks, Rules rules, HoldReports reports) {
+    Recalls(
+            Sessions sessions,
+            Locks locks,
+            Rules rules,
+            HoldReports reports,
+            PendingDeadlines pendingDeadlines) {
+        this.pendingDeadlines = pendingDeadlines;
         this.rules = rules;
         this.sessions = sessions;
         this.locks = locks;
@@ -60,12 +73,7 @@ final class Recalls {
                     && recallOf(claim) == null) {
                 locks.replace(hold, hold.withSpareTokens(spareTokens));
                 if (hasWaiters) {
-                    recallNotices.add(
-                            recall(
-                                    hold,
-                                    /* graceEndMillis= */ 0,
-                                    /* isImmediate= */ false,
-                                    /* reason= */ ""));
+                    recallNotices.add(recallCached(hold));
                 }
             }
         }
@@ -94,12 +102,7 @@ final class Recalls {
     void recall(List<LockName> names, List<Notice> notices) {
         for (Grant hold : cachedHolds(names)) {
             if (recallOf(hold.claim()) == null) {
-                notices.add(
-                        recall(
-                                hold,
-                                /* graceEndMillis= */ 0,
-                                /* isImmediate= */ false,
-                                /* reason= */ ""));
+                notices.add(recallCached(hold));
             }
         }
     }
@@ -109,18 +112,19 @@ final class Recalls {
      * never postpones the deadline.
      *
      * <p>Without a grace period, a holder is told to stop at once, and its hold lasts until it
-     * releases the lock, but at most for its session's TTL. By then it has either heard of the
-     * release, which keep-alive responses repeat, or its lease has ended.
+     * releases the lock, but at most until {@linkplain PendingDeadlines its lease has ended}.
      */
-    Outcome forceRelease(Command.ForceRelease force, long clockMillis, List<Notice> notices) {
-        boolean waitsForHolder =
-                force.graceMillis() == Request.ForceRelease.UNTIL_HEARD
-                        && rules.waitsForForcedHolders();
-        if (!waitsForHolder
-                && (force.graceMillis() < 0
-                        || force.graceMillis() > ProtocolLimits.MAX_HOLD_MILLIS)) {
+    Outcome forceRelease(
+            LogPosition position,
+            Command.ForceRelease force,
+            long clockMillis,
+            List<Notice> notices) {
+        boolean waitsForHolder = force.graceMillis() == Request.ForceRelease.UNTIL_HEARD;
+        if (!RequestBounds.isGracePeriod(force.graceMillis())
+                || (waitsForHolder && !rules.waitsForForcedHolders())) {
             return new Outcome.Refused(ErrorCode.MALFORMED);
         }
+
         Lock lock = locks.find(force.name());
         if (lock != null && isAmbiguous(force, lock)) {
             return new Outcome.Refused(
@@ -129,41 +133,81 @@ final class Recalls {
         }
         List<Grant> holds = lock == null ? List.of() : selectHolds(force, lock);
         if (waitsForHolder && holds.stream().anyMatch(Grant::isReservation)) {
-            return new Outcome.Refused(
-                    ErrorCode.CHANGE_REFUSED,
-                    "the holder of a reservation or Redis key cannot be notified: say how long it may still be working, with --grace (graceMillis over HTTP)");
+            return RESERVATION_NEEDS_GRACE;
         }
+
+        long noticeIndex =
+                waitsForHolder && rules.startsDeadlinesAfterNotice() ? position.index() : 0;
         for (Grant hold : holds) {
+            if (hold.isReservation()) {
+                revokeReservation(hold, clockMillis, force.graceMillis(), force.reason());
+                continue;
+            }
+
+            Claim claim = hold.claim();
             long graceEndMillis =
                     clockMillis
                             + (waitsForHolder
-                                    ? sessions.get(hold.claim().session()).ttlMillis()
+                                    ? sessions.get(claim.session()).ttlMillis()
                                     : Math.max(1, force.graceMillis()));
-            if (hold.isReservation()) {
-                reports.recordForcedRelease(hold, force.reason(), !hold.isExpired(graceEndMillis));
-                // Drop the reservation's secret or the Redis key's value, so that no client can
-                // evade the release by reclaiming or extending the hold.
-                locks.replace(hold, hold.asRevoked(graceEndMillis));
-                continue;
-            }
-            Recall oldRecall = recallOf(hold.claim());
+            Recall oldRecall = recallOf(claim);
             if (oldRecall == null
                     || !oldRecall.isForced()
                     || graceEndMillis < oldRecall.graceEndMillis()) {
+                Recall recall =
+                        new Recall(
+                                claim.number(),
+                                hold.token(),
+                                graceEndMillis,
+                                /* isEnforced= */ false,
+                                waitsForHolder,
+                                noticeIndex);
                 reports.recordForcedRelease(hold, force.reason(), /* isSooner= */ true);
-                Notice.HoldRecalled notice =
-                        recall(hold, graceEndMillis, waitsForHolder, force.reason());
-                notices.add(notice);
-                // A cached hold gets no deadline: a client that missed the recall would keep
-                // using the lock after the hold had ended.
-                if (!hold.isCached()) {
-                    capDeadline(hold, notice.recall().deadlineMillis());
-                }
+                force(hold, recall);
+                notices.add(new Notice.HoldRecalled(claim.session(), recall, force.reason()));
             }
         }
+
         return holds.isEmpty()
                 ? new Outcome.Refused(ErrorCode.NOT_HOLDER, noHolderMessage(force))
                 : new Outcome.Done();
+    }
+
+    /** Ends a reservation or Redis key after the grace period, unless it ends sooner anyway. */
+    void revokeReservation(Grant reservation, long clockMillis, long graceMillis, String reason) {
+        long endMillis = clockMillis + Math.max(1, graceMillis);
+        reports.recordForcedRelease(reservation, reason, !reservation.isExpired(endMillis));
+        // Drop the reservation's secret or the Redis key's value, so that no client can evade the
+        // release by reclaiming or extending the hold.
+        locks.replace(reservation, reservation.asRevoked(endMillis));
+    }
+
+    /** Sets the deadline of a forced release, unless its hold has ended or a later one set it. */
+    void startDeadline(Session session, PendingDeadlines.Pending pending, long clockMillis) {
+        Recall recall = session.recalls().of(pending.number());
+        if (recall != null && recall.noticeIndex() == pending.noticeIndex()) {
+            Claim claim = Objects.requireNonNull(session.claim(pending.number()));
+            force(
+                    Objects.requireNonNull(locks.grantOf(claim)),
+                    new Recall(
+                            recall.number(),
+                            recall.token(),
+                            clockMillis + session.ttlMillis(),
+                            /* isEnforced= */ false,
+                            /* isImmediate= */ true));
+        }
+    }
+
+    private void force(Grant hold, Recall recall) {
+        SessionId session = hold.claim().session();
+        sessions.get(session).recalls().put(recall);
+        if (recall.isDeadlinePending()) {
+            pendingDeadlines.add(recall.noticeIndex(), session, recall.number());
+        } else if (!hold.isCached() && !hold.isExpired(recall.deadlineMillis())) {
+            // A cached hold gets no deadline: a client that missed the recall would keep using the
+            // lock after the hold had ended.
+            locks.replace(hold, hold.withDeadline(recall.deadlineMillis()));
+        }
     }
 
     private boolean isAmbiguous(Command.ForceRelease force, Lock lock) {
@@ -197,19 +241,16 @@ final class Recalls {
                 : who + " the lock with this token: look at it again";
     }
 
-    private void capDeadline(Grant hold, long endMillis) {
-        if (!hold.isExpired(endMillis)) {
-            locks.replace(hold, hold.withDeadline(endMillis));
-        }
-    }
-
-    private Notice.HoldRecalled recall(
-            Grant hold, long graceEndMillis, boolean isImmediate, String reason) {
+    private Notice.HoldRecalled recallCached(Grant hold) {
         Claim claim = hold.claim();
         Recall recall =
-                new Recall(claim.number(), hold.token(), graceEndMillis, false, isImmediate);
+                new Recall(
+                        claim.number(),
+                        hold.token(),
+                        /* graceEndMillis= */ 0,
+                        /* isEnforced= */ false);
         sessions.get(claim.session()).recalls().put(recall);
-        return new Notice.HoldRecalled(claim.session(), recall, reason);
+        return new Notice.HoldRecalled(claim.session(), recall, /* reason= */ "");
     }
 
     private @Nullable Recall recallOf(Claim claim) {

@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.ProtocolLimits;
+import io.raftlock.protocol.Request;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,5 +73,10 @@ final class RequestBounds {
      */
     static boolean canBeReserved(LockRequest request) {
         return request.mode().equals(LockMode.MUTEX) && !request.isSet();
+    }
+
+    /** Whether this is an operator's grace period, or stands for none. */
+    static boolean isGracePeriod(long millis) {
+        return millis == Request.ForceRelease.UNTIL_HEARD || isDuration(millis);
     }
 }

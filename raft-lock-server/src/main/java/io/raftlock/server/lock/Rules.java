@@ -55,6 +55,10 @@ final class Rules {
         return format >= Snapshot.SAFE_DEFAULTS_FORMAT;
     }
 
+    private boolean isAtLeastFormat10() {
+        return format >= Snapshot.ENDINGS_FORMAT;
+    }
+
     /**
      * Whether a hold records when it was granted. Before format 4, snapshots have no field for that
      * time, so it is 0.
@@ -102,5 +106,30 @@ final class Rules {
      */
     boolean tracksLongestLease() {
         return isAtLeastFormat9();
+    }
+
+    /**
+     * Whether a forced release without a grace period leaves its deadline to {@link
+     * PendingDeadlines}. In format 9, the release sets the deadline itself, and the leader stops
+     * the cluster clock while it commits.
+     */
+    boolean startsDeadlinesAfterNotice() {
+        return isAtLeastFormat10();
+    }
+
+    /**
+     * Whether the sessions of a user that is removed, or gets a new secret, keep their holds until
+     * their clients have stopped. Before format 10, they end at once.
+     */
+    boolean waitsForRemovedUsers() {
+        return isAtLeastFormat10();
+    }
+
+    /**
+     * Whether deleting a reservation needs a grace period. Before format 10, the reservation ends
+     * at once.
+     */
+    boolean protectsReservationsFromDeletion() {
+        return isAtLeastFormat10();
     }
 }

@@ -65,6 +65,8 @@ final class Session {
 
     private int semaphoreHoldCount;
 
+    private @Nullable Ending ending;
+
     Session(
             SessionId id,
             LogPosition position,
@@ -94,6 +96,7 @@ final class Session {
         requests = new AnsweredRequests(saved);
         lastCommand = saved.lastCommand();
         deadlineMillis = saved.deadlineMillis();
+        ending = saved.ending();
     }
 
     SessionId id() {
@@ -107,6 +110,30 @@ final class Session {
     /** Returns the id of the user that opened the session. */
     long user() {
         return user;
+    }
+
+    /** Returns the name of the user that opened the session, even if it has been removed. */
+    String userName(Access access) {
+        return access.nameOf(user, ending);
+    }
+
+    /** Returns the session's mark if an operator is ending it, or else null. */
+    @Nullable Ending ending() {
+        return ending;
+    }
+
+    boolean isEnding() {
+        return ending != null;
+    }
+
+    /** Returns the deadline of an ending session, or 0 if it has none. */
+    long endMillis() {
+        return ending == null ? 0 : ending.deadlineMillis();
+    }
+
+    /** For {@link Sessions#setEnding}, which indexes the deadline. */
+    void setEnding(Ending newEnding) {
+        ending = newEnding;
     }
 
     SessionSecret secret() {
@@ -326,6 +353,7 @@ final class Session {
                 requests.answeredUpTo(),
                 requests.copy(),
                 recalls.copy(),
-                requests.discardedIds());
+                requests.discardedIds(),
+                ending);
     }
 }

@@ -5,7 +5,6 @@ import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.protocol.UserChange;
 
 import java.util.List;
 
@@ -15,7 +14,6 @@ final class SessionCommands {
     private final Access access;
     private final Quotas quotas;
     private final Claims claims;
-    private final Rules rules;
 
     /**
      * Derives session and user ids from log positions. After a restore from a backup, it adds an
@@ -26,14 +24,7 @@ final class SessionCommands {
     private long clockMillis;
     private List<Notice> notices = List.of();
 
-    SessionCommands(
-            Sessions sessions,
-            Access access,
-            Quotas quotas,
-            Claims claims,
-            Rules rules,
-            Epoch epoch) {
-        this.rules = rules;
+    SessionCommands(Sessions sessions, Access access, Quotas quotas, Claims claims, Epoch epoch) {
         this.sessions = sessions;
         this.access = access;
         this.quotas = quotas;
@@ -49,6 +40,9 @@ final class SessionCommands {
 
     Outcome openSession(LogPosition position, Command.OpenSession open, boolean isInGracePeriod) {
         Session existing = sessions.find(open.secret());
+        if (existing != null && existing.isEnding()) {
+            return Ending.REFUSAL;
+        }
         if (existing != null) {
             sessions.touch(existing, position);
             return new Outcome.SessionOpened(existing.id(), existing.ttlMillis());
@@ -106,7 +100,10 @@ final class SessionCommands {
         if (session == null || session.lastCommand() != expire.lastCommand()) {
             return new Outcome.Overtaken();
         }
-        end(position, List.of(session), EndReason.SESSION_EXPIRED);
+        end(
+                position,
+                List.of(session),
+                session.isEnding() ? EndReason.SESSION_CLOSED : EndReason.SESSION_EXPIRED);
         return new Outcome.Done();
     }
 
@@ -140,27 +137,8 @@ final class SessionCommands {
         return new Outcome.Done();
     }
 
-    /**
-     * Applies a user change. Removing a user or renewing its secret invalidates the user's id, and
-     * therefore ends the user's sessions: every session must have a valid user.
-     */
-    Outcome changeUser(LogPosition position, Command.ChangeUser command) {
-        UserChange change = command.change();
-        User oldUser = access.find(change.name());
-        Outcome outcome =
-                access.change(epoch.numberAt(position), change, sessions.size() > 0, rules);
-        if (change instanceof UserChange.Revoke) {
-            List<Session> userSessions =
-                    oldUser == null ? List.of() : sessions.ofUser(oldUser.id());
-            claims.denyWaits(position, access, rules.isLegacy() ? sessions.all() : userSessions);
-        } else if (oldUser != null && access.find(oldUser.id()) == null) {
-            claims.reports().recordRemovedUser(oldUser);
-            end(position, sessions.ofUser(oldUser.id()), EndReason.SESSION_CLOSED);
-        }
-        return outcome;
-    }
-
-    private void end(LogPosition position, List<Session> endedSessions, EndReason reason) {
+    /** Ends the sessions together, with all their holds and waits. */
+    void end(LogPosition position, List<Session> endedSessions, EndReason reason) {
         claims.endAll(
                 position,
                 endedSessions,

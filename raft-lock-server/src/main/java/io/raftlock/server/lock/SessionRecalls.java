@@ -39,6 +39,10 @@ final class SessionRecalls {
         return recall != null && recall.isForced() ? recall : null;
     }
 
+    boolean hasPending() {
+        return !pendingRecalls.isEmpty();
+    }
+
     void put(Recall recall) {
         if (!recall.isEnforced()) {
             footprint.add(

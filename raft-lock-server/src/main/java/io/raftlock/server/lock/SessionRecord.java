@@ -5,6 +5,8 @@ import io.raftlock.protocol.RequestIds;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigInteger;
 import java.util.List;
 
@@ -21,6 +23,7 @@ import java.util.List;
  *     order
  * @param discardedIds the {@linkplain RequestIds request ids} whose answers were discarded, as a
  *     bit set. Bit 0 stands for the id of {@code answeredUpTo}
+ * @param ending null unless an operator is ending the session
  */
 public record SessionRecord(
         SessionId id,
@@ -33,7 +36,8 @@ public record SessionRecord(
         long answeredUpTo,
         List<Answer> answers,
         List<Recall> recalls,
-        BigInteger discardedIds) {
+        BigInteger discardedIds,
+        @Nullable Ending ending) {
 
     /** The outcome of the request with the given number. */
     public record Answer(long number, Outcome outcome) {}
@@ -51,6 +55,12 @@ public record SessionRecord(
                 answeredUpTo,
                 answers,
                 recalls,
-                discardedIds);
+                discardedIds,
+                ending);
+    }
+
+    /** Returns the name that identifies the session's client for quotas. */
+    String clientName(Access access) {
+        return Access.clientName(access.nameOf(user, ending), metadata);
     }
 }

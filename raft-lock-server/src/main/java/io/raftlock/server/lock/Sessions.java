@@ -8,11 +8,14 @@ import io.raftlock.protocol.SessionSecret;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The open sessions, in the order in which the log opened them. */
 final class Sessions {
@@ -32,7 +35,12 @@ final class Sessions {
     /** Only tells the leader where to discard answers, so nodes need not agree on it. */
     private final Set<Session> withOldAnswers = new LinkedHashSet<>();
 
+    /** The ending sessions that have a deadline. */
+    private final TreeSet<Session> byEndMillis =
+            new TreeSet<>(Comparator.comparingLong(Session::endMillis).thenComparing(Session::id));
+
     private int checkpointCount;
+    private int endingCount;
 
     Sessions(ClientUsage clients, Footprint footprint) {
         this.clients = clients;
@@ -105,12 +113,14 @@ final class Sessions {
         noteAnswersOf(session);
         session.recalls().chargeTo(footprint);
         checkpointCount += session.hasCheckpoint() ? 1 : 0;
+        indexEnding(session);
         Invariant.check(byId.put(session.id(), session) == null, "a session id must be unique");
         Invariant.check(bySecret.put(session.secret(), session) == null, "a secret must be unique");
     }
 
     void remove(Session session) {
         checkpointCount -= session.hasCheckpoint() ? 1 : 0;
+        unindexEnding(session);
         byId.remove(session.id());
         bySecret.remove(session.secret());
         sortedById.remove(session.id());
@@ -189,6 +199,37 @@ final class Sessions {
     void touch(Session session, LogPosition position) {
         checkpointCount -= session.hasCheckpoint() ? 1 : 0;
         session.touch(position);
+    }
+
+    void setEnding(Session session, Ending ending) {
+        unindexEnding(session);
+        session.setEnding(ending);
+        indexEnding(session);
+    }
+
+    private void indexEnding(Session session) {
+        endingCount += session.isEnding() ? 1 : 0;
+        if (session.endMillis() != 0) {
+            byEndMillis.add(session);
+        }
+    }
+
+    private void unindexEnding(Session session) {
+        endingCount -= session.isEnding() ? 1 : 0;
+        byEndMillis.remove(session);
+    }
+
+    boolean hasEndings() {
+        return endingCount > 0;
+    }
+
+    boolean hasOverdueEnding(long clockMillis) {
+        return !byEndMillis.isEmpty() && byEndMillis.first().endMillis() <= clockMillis;
+    }
+
+    /** Returns the ending sessions whose deadline has passed, earliest first. */
+    Stream<Session> overdueEndings(long clockMillis) {
+        return byEndMillis.stream().takeWhile(session -> session.endMillis() <= clockMillis);
     }
 
     List<SessionRecord> snapshot() {

@@ -81,6 +81,9 @@ public record Snapshot(
     /** The format that made the defaults of users, forced releases and restores safe. */
     public static final int SAFE_DEFAULTS_FORMAT = 9;
 
+    /** The format in which no operator ends a hold unannounced: see {@link SessionEndings}. */
+    public static final int ENDINGS_FORMAT = 10;
+
     /** The state before the first entry. */
     public static final Snapshot EMPTY = empty(FIRST_FORMAT);
 

@@ -1,7 +1,6 @@
 package io.raftlock.server.lock;
 
 import io.raftlock.protocol.ErrorCode;
-import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Quota;
@@ -231,12 +230,7 @@ final class StoredCommands {
     Outcome forceDelete(LogPosition position, LockName name) {
         boolean hadLatch = deleteLatchIfAny(position, name);
         boolean hadLimit = deleteLimitIfAny(position, name);
-        Grant hold = locks.oldestGrant(name);
-        if (hold == null || !hold.isReservation()) {
-            return deletionOutcome(hadLatch || hadLimit);
-        }
-        claims.endReservation(position, hold, HoldRecord.Outcome.FORCED);
-        return new Outcome.Done();
+        return deletionOutcome(hadLatch || hadLimit);
     }
 
     private boolean deleteLatchIfAny(LogPosition position, LockName name) {

@@ -59,7 +59,7 @@ public final class Survivors {
         Access access = new Access(backup.users());
         Map<SessionId, String> clients = new LinkedHashMap<>();
         for (SessionRecord session : backup.sessions()) {
-            clients.put(session.id(), access.clientName(session.user(), session.metadata()));
+            clients.put(session.id(), session.clientName(access));
         }
         List<LockRecord> reservations = new ArrayList<>();
         for (LockRecord lock : backup.locks()) {

@@ -79,7 +79,9 @@ public final class Tickets {
         Claim next =
                 lock.firstWaiterExcept(
                         waiter -> waiter.ticket() > lock.floor() && isReleased.test(waiter));
-        return next != null && next.ticket() > lock.floor() && !isDenied(next) ? next : null;
+        return next != null && next.ticket() > lock.floor() && !isDenied(next) && !isEnding(next)
+                ? next
+                : null;
     }
 
     /**
@@ -89,6 +91,10 @@ public final class Tickets {
         Session session = access.isOn() ? sessions.find(id) : null;
         Claim waiter = session != null && session.isWaiting(number) ? session.claim(number) : null;
         return waiter != null && waiter.ticket() != 0 && isDenied(waiter);
+    }
+
+    private boolean isEnding(Claim waiter) {
+        return sessions.hasEndings() && sessions.get(waiter.session()).isEnding();
     }
 
     private boolean isDenied(Claim waiter) {

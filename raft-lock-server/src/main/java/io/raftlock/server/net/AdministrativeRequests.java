@@ -13,7 +13,9 @@ import io.raftlock.protocol.Right;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Outcome;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -48,8 +51,9 @@ final class AdministrativeRequests {
     private static final int MAX_QUOTAS_PER_PAGE = 50;
 
     /**
-     * Until a forced release is applied, keep-alives renew the holder's lease without telling it.
-     * At most this much of that time counts towards the deadline, out of the holder's time to stop.
+     * Until a forced release is applied, keep-alives renew the holder's lease without telling it,
+     * and in log format 9 the release sets the deadline itself. At most this much of that time
+     * counts towards the deadline, out of the holder's time to stop.
      */
     private static final long MAX_UNTOLD_MILLIS = ProtocolLimits.FORCED_STOP_MILLIS / 2;
 
@@ -214,7 +218,7 @@ final class AdministrativeRequests {
                 return;
             }
             long clockLimit =
-                    awaitsHolder(command)
+                    setsDeadlineTooEarly(command)
                             ? clock.cluster().limit(MAX_UNTOLD_MILLIS, clock.nanos())
                             : 0;
             earlyGrants.suspend();
@@ -241,8 +245,9 @@ final class AdministrativeRequests {
                     });
         }
 
-        private static boolean awaitsHolder(Command command) {
-            return command instanceof Command.Attributed(_, _, Command.ForceRelease force)
+        private boolean setsDeadlineTooEarly(Command command) {
+            return !format.supports(Snapshot.ENDINGS_FORMAT)
+                    && command instanceof Command.Attributed(_, _, Command.ForceRelease force)
                     && force.graceMillis() == Request.ForceRelease.UNTIL_HEARD;
         }
 
@@ -251,13 +256,25 @@ final class AdministrativeRequests {
             return new Command.Attributed(actor, reason, command);
         }
 
-        void changeUser(UserChange change) {
-            Command command = new Command.ChangeUser(change);
+        /** Before log format 10, a command without a grace period has the effect of one of zero. */
+        private long inFormat(long graceMillis) {
+            return graceMillis == 0 && !format.supports(Snapshot.ENDINGS_FORMAT)
+                    ? Request.ForceRelease.UNTIL_HEARD
+                    : graceMillis;
+        }
+
+        void changeUser(Request.ChangeUser request) {
+            UserChange change = request.change();
+            Command command = new Command.ChangeUser(change, inFormat(request.graceMillis()));
             propose(
-                    change instanceof UserChange.Remove
-                            ? withAttribution(command, "the user was removed")
-                            : command,
-                    AuditText.of(change));
+                    switch (change) {
+                        case UserChange.Remove _ ->
+                                withAttribution(command, "the user was removed");
+                        case UserChange.Renew _ ->
+                                withAttribution(command, "the user's secret was renewed");
+                        case UserChange.Add _, UserChange.Grant _, UserChange.Revoke _ -> command;
+                    },
+                    AuditText.of(change) + AuditText.grace(request.graceMillis()));
         }
 
         /** Delegates a request about nodes, rather than locks, to the {@link Administration}. */
@@ -326,9 +343,13 @@ final class AdministrativeRequests {
             SessionId session = end.session();
             Optional<Command> closeCommand = log.read(state -> state.closing(session));
             if (closeCommand.isPresent()) {
-                propose(
-                        withAttribution(closeCommand.get(), end.reason()),
-                        "ended the session " + session + because(end.reason()));
+                boolean endsAtOnce =
+                        end.graceMillis() <= 0 && !format.supports(Snapshot.ENDINGS_FORMAT);
+                Command command =
+                        endsAtOnce
+                                ? closeCommand.get()
+                                : new Command.EndSession(session, end.graceMillis());
+                propose(withAttribution(command, end.reason()), AuditText.of(end));
             } else {
                 // A newer leader may know the session, so confirm leadership first.
                 log.confirmLeadership(
@@ -348,21 +369,51 @@ final class AdministrativeRequests {
                                 ErrorCode.MALFORMED,
                                 "a request must delete from 1 to %s names"
                                         .formatted(ProtocolLimits.MAX_NAMES_PER_DELETE)));
-            } else if (checkCanPropose(new Command.ForceDelete(names.get(0)))) {
+                return;
+            }
+
+            long graceMillis = inFormat(delete.graceMillis());
+            Function<LockName, Command> deletion =
+                    name ->
+                            withAttribution(
+                                    new Command.ForceDelete(name, graceMillis), delete.reason());
+            if (checkCanPropose(deletion.apply(names.get(0))) && checkGracePeriod(delete)) {
                 ForcedDelete.propose(
-                        log,
-                        names,
-                        command -> withAttribution(command, delete.reason()),
-                        result -> reportDeletion(result, delete.reason()));
+                        log, names, deletion, result -> reportDeletion(result, delete));
             }
         }
 
-        private void reportDeletion(ForcedDelete.Result result, String reason) {
+        /** Refuses the whole request if the state machine would refuse one of its names. */
+        private boolean checkGracePeriod(Request.ForceDelete delete) {
+            Optional<LockName> reserved =
+                    delete.graceMillis() == Request.ForceRelease.UNTIL_HEARD
+                                    && format.supports(Snapshot.ENDINGS_FORMAT)
+                            ? delete.names().stream().filter(this::isReserved).findFirst()
+                            : Optional.empty();
+            reserved.ifPresent(
+                    name ->
+                            answer(
+                                    new Response.Refused(
+                                            ErrorCode.CHANGE_REFUSED,
+                                            "%s is a reservation or Redis key, whose holder cannot be notified: say how long it may still be working, with --grace"
+                                                    .formatted(
+                                                            RefusalText.quoted(List.of(name))))));
+            return reserved.isEmpty();
+        }
+
+        private boolean isReserved(LockName name) {
+            return log.read(state -> state.oldestHold(name))
+                    .filter(Grant::isReservation)
+                    .isPresent();
+        }
+
+        private void reportDeletion(ForcedDelete.Result result, Request.ForceDelete delete) {
+            String details = AuditText.grace(delete.graceMillis()) + because(delete.reason());
             if (!result.deleted().isEmpty()) {
-                audit("deleted " + RefusalText.quoted(result.deleted()) + because(reason));
+                audit("deleted " + RefusalText.quoted(result.deleted()) + details);
             }
             if (!result.unknown().isEmpty()) {
-                audit("may have deleted " + RefusalText.quoted(result.unknown()) + because(reason));
+                audit("may have deleted " + RefusalText.quoted(result.unknown()) + details);
             }
             Verdict failure = result.failure();
             if (failure == null) {

@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.EndReason;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
@@ -7,6 +8,7 @@ import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.ClaimState;
+import io.raftlock.server.lock.Ending;
 import io.raftlock.server.lock.LockStateMachine;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Recall;
@@ -99,6 +101,10 @@ final class Answers {
 
     private Response keptAlive(
             ClientConnection connection, LockStateMachine state, Request.KeepAlive request) {
+        if (tellIfEnding(connection, state, request.session())) {
+            return refused(Ending.REFUSAL);
+        }
+
         List<Response.Grant> grants = new ArrayList<>();
         List<Long> endedAcquireNumbers = new ArrayList<>();
         for (long number : request.pending()) {
@@ -130,6 +136,24 @@ final class Answers {
     }
 
     /**
+     * If an operator is ending the session, queues that news ahead of the connection's next
+     * response, so that no client renews its lease without having heard. Returns whether it is.
+     */
+    static boolean tellIfEnding(
+            ClientConnection connection, LockStateMachine state, SessionId session) {
+        boolean isEnding = state.isEnding(session);
+        if (isEnding) {
+            connection.add(new ResponseFrame(ResponseFrame.PUSH, endedByOperator(session)));
+        }
+        return isEnding;
+    }
+
+    /** To its client, an ending session has ended. Only the cluster keeps its holds for a while. */
+    static Response endedByOperator(SessionId session) {
+        return new Response.SessionEnded(session, EndReason.SESSION_CLOSED);
+    }
+
+    /**
      * Returns the recalls (requests to give up a hold) for a keep-alive response: one page of the
      * session's recalls, plus those for any holds that an HTTP caller listed in the keep-alive.
      */
@@ -156,7 +180,7 @@ final class Answers {
 
     /**
      * Pushes a session's recalls to its new connection if they do not all fit in one keep-alive
-     * response.
+     * response, or if a deadline relies on the client hearing of one before any other response.
      */
     void repeatRecalls(ClientConnection connection, SessionId session) {
         List<Recall> pendingRecalls =
@@ -164,7 +188,8 @@ final class Answers {
                         .filter(recall -> !recall.isEnforced())
                         .toList();
         int pageSize = facts.limits().recallsPerKeepAlive();
-        if (pendingRecalls.size() <= pageSize) {
+        if (pendingRecalls.size() <= pageSize
+                && pendingRecalls.stream().noneMatch(Recall::isImmediate)) {
             return;
         }
         for (int pageStart = 0; pageStart < pendingRecalls.size(); pageStart += pageSize) {

@@ -51,6 +51,18 @@ final class AuditText {
         return Optional.empty();
     }
 
+    static String of(Request.EndSession end) {
+        return "ended the session "
+                + end.session()
+                + grace(end.graceMillis())
+                + because(end.reason());
+    }
+
+    /** Formats an optional grace period as a suffix for an audit message. */
+    static String grace(long millis) {
+        return millis == Request.ForceRelease.UNTIL_HEARD ? "" : " (grace " + millis + " ms)";
+    }
+
     /** Formats an optional reason as a suffix for an audit message. */
     static String because(String reason) {
         return reason.isEmpty() ? "" : ": " + reason;

@@ -1,5 +1,6 @@
 package io.raftlock.server.net;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Outcome;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /** A forced deletion of several names. Proposes one command per name and combines the results. */
 final class ForcedDelete {
@@ -44,13 +45,11 @@ final class ForcedDelete {
     static void propose(
             ReplicatedLog log,
             List<LockName> names,
-            UnaryOperator<Command> addAttribution,
+            Function<LockName, Command> command,
             Consumer<Result> listener) {
         ForcedDelete deletion = new ForcedDelete(names.size(), listener);
         for (LockName name : names) {
-            log.offer(
-                    addAttribution.apply(new Command.ForceDelete(name)),
-                    verdict -> deletion.recordVerdict(name, verdict));
+            log.offer(command.apply(name), verdict -> deletion.recordVerdict(name, verdict));
         }
         log.appendOffered();
     }
@@ -63,6 +62,9 @@ final class ForcedDelete {
             }
         } else if (done.outcome() instanceof Outcome.Done) {
             deleted.add(name);
+        } else if (done.outcome() instanceof Outcome.Refused refused
+                && refused.code() != ErrorCode.NOT_HOLDER) {
+            failure = verdict;
         }
         pendingVerdicts--;
         if (pendingVerdicts == 0) {

@@ -137,6 +137,10 @@ public final class FrontEnd {
     void deliver(Notice notice) {
         switch (notice) {
             case Notice.SessionStarted _ -> {}
+            case Notice.SessionEnding(SessionId session) -> {
+                push(session, Answers.endedByOperator(session));
+                router.locks().times().sessionEnded(session);
+            }
             case Notice.SessionEnded ended -> sessionEnded(ended);
             case Notice.WaiterGranted granted ->
                     waitEnded(granted.session(), granted.number(), router.locks().granted(granted));

@@ -111,7 +111,7 @@ final class KeyRequests {
             ClientConnection connection, Request.ReadVersions request, LockStateMachine state) {
         List<LockName> names = request.names();
         boolean isSessionOpen = state.lastCommand(request.session()).isPresent();
-        if (!isSessionOpen) {
+        if (!isSessionOpen || state.isEnding(request.session())) {
             return Answers.refused(ErrorCode.SESSION_EXPIRED);
         }
         if (!state.keyReads().mayUse(request.session(), names)) {

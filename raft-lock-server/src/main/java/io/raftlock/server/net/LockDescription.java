@@ -35,7 +35,8 @@ final class LockDescription {
                                         hold.claim().lock().metadata(),
                                         state.waiterCount(name),
                                         hold.lastToken(),
-                                        isInDoubt))
+                                        isInDoubt,
+                                        state.inventory().party(hold).isBeingReleased()))
                 .orElseGet(Response.LockFree::new);
     }
 

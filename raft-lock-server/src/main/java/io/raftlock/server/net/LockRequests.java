@@ -55,6 +55,11 @@ final class LockRequests {
      */
     private volatile boolean mayHaveCachedLocks = true;
 
+    /**
+     * Whether an operator may be ending a session. If not, a response needs no read of the state.
+     */
+    private volatile boolean mayHaveEndingSessions = true;
+
     LockRequests(
             ReplicatedLog log,
             CommonFormat format,
@@ -97,6 +102,7 @@ final class LockRequests {
                             // That value is not a setting, so leave it out of the comparison.
                             areKeyLimitsSet = state.keyLimits().withLongest(0).equals(keyLimits);
                             mayHaveCachedLocks = state.cachedCount() > 0;
+                            mayHaveEndingSessions = state.hasEndingSessions();
                             return earlyGrants.stateChanged(state);
                         })
                 .forEach(ClientConnection::flushNow);
@@ -275,6 +281,10 @@ final class LockRequests {
 
     private void answer(
             ClientConnection connection, long callId, Command.Numbered command, Verdict verdict) {
+        if (mayHaveEndingSessions) {
+            log.read(state -> Answers.tellIfEnding(connection, state, command.request().session()));
+        }
+
         Outcome outcome = verdict instanceof Verdict.Done done ? done.outcome() : null;
         if (outcome instanceof Outcome.Cancelled
                 && command.request() instanceof Request.CancelAcquire cancel) {

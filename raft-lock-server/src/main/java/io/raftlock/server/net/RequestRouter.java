@@ -8,7 +8,6 @@ import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
 import io.raftlock.protocol.ResponseFrame;
 import io.raftlock.protocol.SessionId;
-import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.log.ReplicatedLog;
@@ -299,7 +298,7 @@ public final class RequestRouter {
                     inspections.history(connection, frame);
 
             // For administrators.
-            case Request.ChangeUser(_, UserChange change) ->
+            case Request.ChangeUser change ->
                     adminRequests.administer(connection, frame, call -> call.changeUser(change));
             case Request.SetQuota(_, Quota quota) ->
                     adminRequests.administer(

@@ -113,6 +113,7 @@ final class LeaderTerm {
     private long roundDueNanos;
 
     private boolean isStampInFlight;
+    private boolean isDeadlineStartInFlight;
     private boolean isFormatChangeInFlight;
     private boolean hasEnded;
 
@@ -418,6 +419,18 @@ final class LeaderTerm {
 
     private List<Command.ExpireHold> overdueHolds(long clockMillis) {
         return log.read(state -> state.overdueHolds(clockMillis, maxExpiries));
+    }
+
+    /** Starts the deadlines of the holders that this leader no longer renews without a notice. */
+    void startDeadlines() {
+        if (!isDeadlineStartInFlight) {
+            log.read(LockStateMachine::startingDeadlines)
+                    .ifPresent(
+                            command -> {
+                                isDeadlineStartInFlight = true;
+                                propose(command, _ -> isDeadlineStartInFlight = false);
+                            });
+        }
     }
 
     /**

@@ -184,6 +184,7 @@ public final class SessionTicker {
         }
         reviewSessions(leaderTerm, nowNanos);
         long clockMillis = clock.millis(nowNanos);
+        leaderTerm.startDeadlines();
         leaderTerm.expireHolds(clockMillis);
         leaderTerm.proposeStampIfDue(clockMillis);
     }

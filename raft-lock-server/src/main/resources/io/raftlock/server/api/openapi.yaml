@@ -244,7 +244,9 @@ paths:
     post:
       operationId: endSession
       summary: End the session of another client
-      description: Requires the "administer" right, or the admin secret.
+      description: >-
+        Requires the "administer" right, or the admin secret. The client is told to stop, and the session is listed as ending.
+        Its holds last until it releases them or closes, or until its lease has ended. Repeating this never postpones that.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/EndSession"}}}
@@ -464,6 +466,11 @@ components:
       additionalProperties: false
       properties:
         id: {$ref: "#/components/schemas/SessionId"}
+        graceMillis:
+          type: integer
+          minimum: 0
+          maximum: 3600000
+          description: "Pass the locks on after this time, even if the client has not heard"
         reason: {$ref: "#/components/schemas/Text"}
     OpenedSession:
       type: object
@@ -510,7 +517,7 @@ components:
         pid: {type: integer, format: int64}
     Holder:
       type: object
-      required: [session, client, metadata, permits, token, lastToken, cached, heldMillis, leftMillis]
+      required: [session, client, metadata, permits, token, lastToken, cached, beingReleased, heldMillis, leftMillis]
       additionalProperties: true
       properties:
         session: {type: [string, "null"], description: "The session id; null for a reservation"}
@@ -520,6 +527,7 @@ components:
         token: {$ref: "#/components/schemas/Token"}
         lastToken: {$ref: "#/components/schemas/Token", description: "Greater than token if the lock is cached"}
         cached: {type: boolean}
+        beingReleased: {type: boolean, description: "Whether an operator is ending the hold or its session"}
         heldMillis: {type: [integer, "null"], format: int64, description: "Time since the grant; null if unknown"}
         leftMillis:
           type: [integer, "null"]
@@ -629,7 +637,7 @@ components:
         locks: {type: array, items: {$ref: "#/components/schemas/BusyLock"}}
     Session:
       type: object
-      required: [id, client, user, ttlMillis, silentMillis, holds, waits]
+      required: [id, client, user, ttlMillis, silentMillis, holds, waits, ending]
       additionalProperties: true
       properties:
         id: {$ref: "#/components/schemas/SessionId"}
@@ -639,6 +647,7 @@ components:
         silentMillis: {type: [integer, "null"], description: "Time since the leader last heard from the session; null if it has not yet"}
         holds: {type: integer}
         waits: {type: integer}
+        ending: {type: boolean, description: "Whether an operator is ending the session"}
     SessionLocks:
       type: object
       required: [locks, complete]

@@ -53,7 +53,7 @@ export function showOutcome({ text, hold = null } = {}) {
 }
 
 /** Whether this page has just released the hold by force. */
-export const isEnding = ({ token, session }) =>
+const isEnding = ({ token, session }) =>
     endingHold?.token === token && (!endingHold.sessionId || endingHold.sessionId === session);
 
 /** Keeps the announcement of a hold's end from staying above the next holder. */
@@ -62,17 +62,18 @@ export function updateOutcome({ holders, holderCount }) {
         showOutcome({ text: `The hold with token ${endingHold.token} has ended.` });
 }
 
-/** @param change is given the reason, and returns the outcome to show */
-function confirm({ question, consequence, verb, hasGrace, needsGrace = false }, change) {
+/** @param change is given the reason and the grace period, and returns the outcome to show */
+function confirm({ question, consequence, verb, graceLabel, needsGrace = false }, change) {
     show(byId('question'), question);
     show(byId('consequence'), consequence);
     show(byId('proceed'), verb);
-    byId('grace-field').hidden = !hasGrace;
+    show(byId('grace-label'), graceLabel);
     byId('grace').required = needsGrace;
     show(byId('default-grace'), needsGrace ? 'Choose…' : 'Until it has heard, or its lease has ended');
     return ask(byId('confirm'), async () => {
         try {
-            showOutcome(await change(byId('reason').value));
+            const graceMillis = byId('grace').value ? Number(byId('grace').value) : undefined;
+            showOutcome(await change({ reason: byId('reason').value, graceMillis }));
         } catch (failure) {
             if (!failure.isOutcomeUnknown) throw failure;
             throw new Error(`${sentence(failure.message)} It may have taken effect, and is safe to repeat.`,
@@ -92,11 +93,10 @@ function release({ name, token, sessionId, who, isNotified }) {
             'If it keeps working anyway, only fencing tokens protect the data.',
         ],
         verb: 'Release',
-        hasGrace: true,
+        graceLabel: 'Time for the holder to finish',
         needsGrace: !isNotified,
     };
-    return confirm(texts, async (reason) => {
-        const graceMillis = byId('grace').value ? Number(byId('grace').value) : undefined;
+    return confirm(texts, async ({ reason, graceMillis }) => {
         const { leftMillis } = await post('force-release', { name, token, sessionId, graceMillis, reason });
         const when = leftMillis == null ? 'is being released' : `will end within ${duration(leftMillis)}`;
         return { text: `The hold with token ${token} ${when}.`, hold: { token, sessionId } };
@@ -106,13 +106,13 @@ function release({ name, token, sessionId, who, isNotified }) {
 function endSession({ id, who }) {
     const texts = {
         question: `End session ${id}?`,
-        consequence: ['All holds and waits of ', foreign(who), ' will end immediately, with no time to finish.'],
+        consequence: [foreign(who), ' is told to stop at once. Its locks pass on when it has, or after the time below.'],
         verb: 'End session',
-        hasGrace: false,
+        graceLabel: 'Time to wait for the client',
     };
-    return confirm(texts, async (reason) => {
-        await post('end-session', { id, reason });
-        return { text: `Session ${id} has ended.` };
+    return confirm(texts, async ({ reason, graceMillis }) => {
+        await post('end-session', { id, graceMillis, reason });
+        return { text: `Session ${id} has been told to stop.` };
     });
 }
 

@@ -63,3 +63,7 @@ export function shortened(text, most) {
     const half = Math.floor((most - 1) / 2);
     return letters.length <= most ? text : [...letters.slice(0, half), '…', ...letters.slice(-half)].join('');
 }
+
+export function lockState({ state, holders }) {
+    return holders.some(({ beingReleased }) => beingReleased) ? `${state}, being released` : state;
+}

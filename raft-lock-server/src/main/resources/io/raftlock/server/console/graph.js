@@ -5,7 +5,7 @@ import { get } from './api.js';
 import { cycles, deadlocks } from './cycles.js';
 import { byId } from './dom.js';
 import { drawing } from './drawing.js';
-import { count, duration, plural } from './format.js';
+import { count, duration, lockState, plural } from './format.js';
 import { LOCK_COLUMNS } from './locks.js';
 import {
     card,
@@ -86,7 +86,7 @@ function forest(locks) {
         const more = lock.waiterCount - shown.length;
         if (more > 0) children.push({ label: `${count(more)} more`, detail: 'in the queue', children: [] });
         const millis = lock.holders.find(({ session }) => session === above.at(-1))?.heldMillis;
-        const state = Number.isFinite(millis) ? `${lock.state} ${duration(millis)}` : lock.state;
+        const state = Number.isFinite(millis) ? `${lockState(lock)} ${duration(millis)}` : lockState(lock);
         return { ...box, children, detail: `${state}, ${plural(lock.waiterCount, 'waiter')}` };
     }
 

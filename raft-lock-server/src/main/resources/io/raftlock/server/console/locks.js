@@ -1,9 +1,9 @@
 // The list of locks, and one lock with its queue and its history.
 
 import { get, listLocks, may } from './api.js';
-import { isEnding, releaseButton } from './dialogs.js';
+import { releaseButton } from './dialogs.js';
 import { html } from './dom.js';
-import { NONE, capital, count, printable } from './format.js';
+import { NONE, capital, count, lockState, printable } from './format.js';
 import { pastHolds } from './history.js';
 import {
     badge,
@@ -25,7 +25,7 @@ import {
 } from './parts.js';
 
 export const LOCK_COLUMNS = [
-    column('Lock', (lock) => [lockLink(lock), note(`${lock.kind}, ${lock.state}`)]),
+    column('Lock', (lock) => [lockLink(lock), note(`${lock.kind}, ${lockState(lock)}`)]),
     column('Holder', oldestHolder),
     numberColumn('Held for', ({ holders }) => optionalDuration(holders[0]?.heldMillis)),
     numberColumn('Waiters', ({ waiterCount }) => badge(waiterCount > 0 ? 'warn' : '', count(waiterCount))),
@@ -68,7 +68,7 @@ export const lock = {
         const limit = { semaphore: 'Permits', latch: 'Count' }[found.kind];
         return [
             tiles({
-                State: capital(found.state),
+                State: capital(lockState(found)),
                 Kind: capital(found.kind),
                 ...(limit && { [limit]: count(found.limit) }),
                 Holders: count(found.holderCount),
@@ -102,7 +102,7 @@ function holders({ name, kind, holders: shown, holderCount }, mayFree) {
         numberColumn('Held for', ({ heldMillis }) => optionalDuration(heldMillis)),
         numberColumn('Time left', (holder) => [
             optionalDuration(holder.leftMillis),
-            isEnding(holder) && note('being released by force'),
+            holder.beingReleased && note('being released by force'),
         ]),
         mayFree && numberColumn('Action', (holder) => releaseButton(name, holder, holderCount > 1)),
     ];

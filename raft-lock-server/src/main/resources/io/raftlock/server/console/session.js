@@ -2,7 +2,7 @@
 
 import { get } from './api.js';
 import { html } from './dom.js';
-import { NONE, count, printable } from './format.js';
+import { NONE, count, lockState, printable } from './format.js';
 import {
     card,
     client,
@@ -17,7 +17,7 @@ import {
     table,
 } from './parts.js';
 
-const LOCK = column('Lock', ({ lock }) => [lockLink(lock), note(`${lock.kind}, ${lock.state}`)]);
+const LOCK = column('Lock', ({ lock }) => [lockLink(lock), note(`${lock.kind}, ${lockState(lock)}`)]);
 const METADATA = column('Metadata', ({ metadata }) => foreign(metadata || NONE));
 const WAITERS = numberColumn('Waiters', ({ lock }) => count(lock.waiterCount));
 

@@ -3,7 +3,7 @@
 import { list, may } from './api.js';
 import { endSessionButton } from './dialogs.js';
 import { count, duration, latency } from './format.js';
-import { badge, card, client, column, foreign, nothingVisible, numberColumn, pager, sessionIdLink, table } from './parts.js';
+import { badge, card, client, column, foreign, note, nothingVisible, numberColumn, pager, sessionIdLink, table } from './parts.js';
 
 export const sessions = {
     title: () => 'Sessions',
@@ -11,7 +11,7 @@ export const sessions = {
     render(page, parameters, caller) {
         const columns = [
             column('Client', (session) => client(session.client)),
-            column('Session', ({ id }) => sessionIdLink(id)),
+            column('Session', ({ id, ending }) => [sessionIdLink(id), ending && note('ending')]),
             column('User', ({ user }) => foreign(user)),
             numberColumn('Holds', ({ holds }) => count(holds)),
             numberColumn('Waits', ({ waits }) => count(waits)),

@@ -163,12 +163,12 @@ class ApiAccessTest {
                         LocalCluster.ADMIN_SECRET,
                         new Quota(Quota.Scope.CLIENT, role, Quota.Resource.LOCKS, 1)));
         String session = user.open();
-        Http.Answer grant = user.acquire(session, 1, "orders/1");
+        Http.Answer grant = user.acquire(session, 1, "orders/" + role);
 
         assertThat(user.get("caller").text("/rights/0/prefix")).isEqualTo("orders/");
         user.acquire(session, 2, "stock/1").refused(403, "DENIED");
         user.get("lock", "name", "stock/1").refused(403, "DENIED");
-        user.post("force-release", "name", "orders/1", "token", grant.text("/token"))
+        user.post("force-release", "name", "orders/" + role, "token", grant.text("/token"))
                 .refused(403, "DENIED");
         user.acquire(session, 3, "orders/2").refused(429, "LIMIT_REACHED");
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The history over HTTP, in a cluster with users. */
 class HistoryApiTest {
@@ -64,7 +65,12 @@ class HistoryApiTest {
         for (String name : List.of("alice/a", "bob/a")) {
             JsonNode held = admin().get("history", "name", name).body().at("/holds/0");
             assertThat(held.get("outcome").asText()).isEqualTo("held");
-            admin().post("end-session", "id", held.get("session").asText(), "reason", "hangs");
+            String session = held.get("session").asText();
+            admin().post("end-session", "id", session, "graceMillis", 0, "reason", "hangs").ok();
+            Await.until(
+                    "the hold has ended",
+                    Patience.LONG,
+                    () -> admin().get("lock", "name", name).text("/state").equals("free"));
         }
 
         JsonNode holds = alice.get("history", "lost", "true").body().get("holds");
@@ -85,10 +91,19 @@ class HistoryApiTest {
     void theHoldOfARemovedUserStillNamesTheUser() throws IOException {
         holding("carol");
         cluster.change(new UserChange.Remove("carol"));
+        JsonNode holder = admin().get("lock", "name", "carol/a").body().at("/holders/0");
+        assertThat(holder.get("beingReleased").asBoolean()).isTrue();
 
-        JsonNode hold = admin().get("history", "name", "carol/a").body().at("/holds/0");
-        assertThat(hold.get("user").asText()).isEqualTo("carol");
-        assertThat(hold.get("outcome").asText()).isEqualTo("forced");
+        admin().post("end-session", "id", holder.get("session").asText(), "graceMillis", 0).ok();
+
+        Supplier<JsonNode> hold =
+                () -> admin().get("history", "name", "carol/a").body().at("/holds/0");
+        Await.until(
+                "the hold has ended",
+                Patience.LONG,
+                () -> hold.get().path("outcome").asText().equals("forced"));
+        assertThat(hold.get().get("user").asText()).isEqualTo("carol");
+        assertThat(hold.get().get("reason").asText()).isEqualTo("the user was removed");
     }
 
     @Test

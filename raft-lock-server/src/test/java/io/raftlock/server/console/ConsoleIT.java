@@ -422,7 +422,7 @@ class ConsoleIT {
         signIn("", LocalCluster.ADMIN_SECRET);
         browser.click(ACTION);
         browser.type("it hangs", Keys.ENTER);
-        browser.await("#outcome", "has ended");
+        browser.await("#outcome", "has been told to stop");
         assertThat(held.lost()).succeedsWithin(Patience.LONG);
     }
 

@@ -10,8 +10,10 @@ import io.raftlock.protocol.Request;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Ending;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.Operator;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
 
@@ -90,6 +92,32 @@ class GoldenFileTest {
         assertHasItsBytes("snapshot-9-tickets", machine.snapshot());
     }
 
+    @Test
+    void endingsAndPendingDeadlinesHaveTheirBytes() throws IOException, DamagedSnapshotException {
+        LockStateMachine machine = new LockStateMachine(Snapshot.empty(Snapshot.ENDINGS_FORMAT));
+        ClientMetadata client = new ClientMetadata("c", "host", 1);
+        machine.apply(
+                1,
+                new Entry(
+                        5,
+                        List.of(new Command.OpenSession(new SessionSecret(1, 2), 1_000, client))));
+        SessionId session = machine.snapshot().sessions().get(0).id();
+        machine.apply(
+                2,
+                new Entry(
+                        5,
+                        List.of(
+                                markedAcquire(session, 1),
+                                new Command.ForceRelease(
+                                        new LockName("a"), 0, Request.ForceRelease.UNTIL_HEARD, ""),
+                                new Command.Attributed(
+                                        "ops", "hung", new Command.EndSession(session, 9_000)))));
+
+        assertThat(machine.snapshot().sessions().get(0).ending())
+                .isEqualTo(new Ending("anyone", new Operator("ops", "hung"), 2, 9_505));
+        assertHasItsBytes("snapshot-10", machine.snapshot());
+    }
+
     private static Command markedAcquire(SessionId session, long number) {
         LockRequest lock = new LockRequest(new LockName("a"), number, 0, "");
         return Command.of(new Request.Acquire(session, number, 0, true, lock, ExtraTerms.MARKED));
@@ -140,9 +168,9 @@ class GoldenFileTest {
 
     @Test
     void noFileIsLeftOfAKindThatIsGone() throws IOException {
-        // Beside those of the kinds: nine formats of snapshots, and two files each with proxies,
+        // Beside those of the kinds: ten formats of snapshots, and two files each with proxies,
         // counts and tickets.
-        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 9L + 6;
+        long kinds = Command.Kind.values().length + Outcome.Kind.values().length + 10L + 6;
         try (var files = Files.list(DIRECTORY)) {
             assertThat(files.count()).isEqualTo(kinds);
         }

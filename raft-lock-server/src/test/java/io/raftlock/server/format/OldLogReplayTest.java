@@ -26,9 +26,9 @@ import java.util.zip.GZIPInputStream;
  * and the digest after it, as a release with that format computed it. Together, the logs depend on
  * every method of {@code Rules}.
  *
- * <p>The entries are random, except in the {@code rules} logs and the restored one, which reach the
- * rules that chance misses. One of these rules changes no state, so {@code format-5-rules} also
- * counts each entry's notices.
+ * <p>The entries are random, except in the {@code rules} and {@code endings} logs and the restored
+ * one, which reach the rules that chance misses. One of these rules changes no state, so {@code
+ * format-5-rules} also counts each entry's notices.
  */
 class OldLogReplayTest {
     @ParameterizedTest
@@ -44,7 +44,9 @@ class OldLogReplayTest {
         "format-8-a, 500", // By 0.4.0. Begins in format 7.
         "format-8-b, 500", // By 0.5.0, like the next.
         "format-8-late-raise, 500", // Begins in format 1, as every new cluster does.
-        "format-9-rules, 17" // By 0.5.0 until the format rises.
+        "format-9-rules, 17", // By 0.5.0 until the format rises.
+        "format-9-endings, 32", // By 0.6.0.
+        "format-10-rules, 41" // Begins in format 9.
     })
     void everyEntryLeadsToTheSameDigest(String log, int entries) throws IOException {
         replay(new LockStateMachine(), "replay/" + log, entries);

@@ -168,6 +168,11 @@ final class Samples {
             case SET_KEY_LIMITS_WITH_GRACE ->
                     new Command.SetKeyLimits(new KeyLimits(86_400_000, true, 600_000, 0));
             case DISCARD_ANSWERS -> new Command.DiscardAnswers(SESSION);
+            case END_SESSION -> new Command.EndSession(SESSION, 5_000);
+            case CHANGE_USER_WITH_GRACE ->
+                    new Command.ChangeUser(new UserChange.Remove("billing"), 0);
+            case FORCE_DELETE_WITH_GRACE -> new Command.ForceDelete(NAME, 5_000);
+            case START_DEADLINES -> new Command.StartDeadlines(77);
             case ANNOUNCE_CLOCK -> new Command.AnnounceClock(4_000, 1_798_000_000_000L);
             case MALFORMED -> new Command.Malformed();
         };
@@ -266,7 +271,8 @@ final class Samples {
                                                 new Recall(8, 0x6006, 0, false),
                                                 new Recall(2, 0x2002, 88, true))
                                         : List.of(),
-                                BigInteger.ZERO),
+                                BigInteger.ZERO,
+                                null),
                         new SessionRecord(
                                 other,
                                 new SessionSecret(1, 2),
@@ -278,7 +284,8 @@ final class Samples {
                                 0,
                                 hasRecalls ? List.of(overQuota) : List.of(),
                                 List.of(),
-                                BigInteger.ZERO)),
+                                BigInteger.ZERO,
+                                null)),
                 List.of(
                         new LockRecord(
                                 NAME,
@@ -360,7 +367,8 @@ final class Samples {
                                 new SessionRecord.Answer(1, refused),
                                 new SessionRecord.Answer(2, outcome(Outcome.Kind.TRANSACTED))),
                         List.of(),
-                        BigInteger.ZERO));
+                        BigInteger.ZERO,
+                        null));
         return new Snapshot(
                 older.appliedIndex(),
                 older.clockMillis(),
@@ -476,7 +484,8 @@ final class Samples {
                         0,
                         List.of(new SessionRecord.Answer(200L << 31, new Outcome.Released())),
                         List.of(),
-                        BigInteger.valueOf(0x80f6));
+                        BigInteger.valueOf(0x80f6),
+                        null);
         return Snapshots.of(1, 2, 3, Snapshot.DISCARDS_FORMAT, List.of(session), List.of());
     }
 
@@ -523,7 +532,8 @@ final class Samples {
                         0,
                         List.of(),
                         List.of(new Recall(2, 0x5005, 88, false, true)),
-                        BigInteger.ZERO);
+                        BigInteger.ZERO,
+                        null);
         return new Snapshot(
                 1,
                 2,

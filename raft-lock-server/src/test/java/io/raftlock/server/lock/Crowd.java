@@ -20,6 +20,7 @@ enum Crowd {
     WAITING_SETS,
     LOCKS_THAT_SETS_KEEP_FREE,
     SESSIONS,
+    ENDING_SESSIONS,
     USERS,
     QUOTAS,
     LATCHES,
@@ -48,6 +49,7 @@ enum Crowd {
                     case WAITING_SETS -> SearchCrowds::waitingSets;
                     case LOCKS_THAT_SETS_KEEP_FREE -> SearchCrowds::locksThatSetsKeepFree;
                     case SESSIONS -> TableCrowds::sessions;
+                    case ENDING_SESSIONS -> TableCrowds::endingSessions;
                     case USERS -> TableCrowds::users;
                     case QUOTAS -> TableCrowds::quotas;
                     case LATCHES -> TableCrowds::latches;

@@ -192,7 +192,7 @@ class StoredStateTest {
                 .as("a hold is not deleted")
                 .isEqualTo(ErrorCode.NOT_HOLDER);
         log.apply(careless.detach("r", log.token(first), 5_000, 7));
-        assertThat(log.apply(new Command.ForceDelete(new LockName("r"))))
+        assertThat(log.apply(new Command.ForceDelete(new LockName("r"), 0)))
                 .isEqualTo(new Outcome.Done());
         assertThat(log.holds(next)).isTrue();
     }

@@ -66,6 +66,37 @@ final class TableCrowds {
         LeaderReads.measure(meter, new LockName("a"), crowd.get(1));
     }
 
+    /** The crowd is ending, and has its deadlines. */
+    static void endingSessions(WorkMeter meter) {
+        BulkLog log = meter.startOver(Snapshot.ENDINGS_FORMAT, Capacity.STANDARD);
+        long few = addUser(log, "few");
+        List<SessionId> crowd = log.openAll(meter.size(), at -> "", addUser(log, "crowd"));
+        log.applyAll(meter.size(), at -> log.acquire(crowd.get(at), mutex("a" + at, 1)));
+        SessionId other = log.openAll(1, at -> "", few).get(0);
+        log.apply(log.acquire(other, mutex("b", 1)));
+
+        meter.applyNotifying(
+                "remove the crowd",
+                DONE,
+                meter.size(),
+                new Command.ChangeUser(new UserChange.Remove("crowd"), LEASE_MILLIS));
+        meter.apply(
+                "start the crowd's deadlines",
+                DONE,
+                log.machine().startingDeadlines().orElseThrow());
+        // It visits each session that has been marked since the last one.
+        meter.allowOnePass("start the crowd's deadlines");
+
+        meter.apply("end one", SESSION_CLOSED, new Command.EndSession(other, 0));
+        meter.apply("start one deadline", DONE, log.machine().startingDeadlines().orElseThrow());
+        meter.apply("stamp", DONE, new Command.Stamp());
+        meter.apply(
+                "delete with a grace period",
+                ErrorCode.NOT_HOLDER,
+                new Command.ForceDelete(new LockName("b"), 1));
+        meter.apply("close", SESSION_CLOSED, log.machine().closing(crowd.get(0)).orElseThrow());
+    }
+
     static void users(WorkMeter meter) {
         BulkLog log = meter.log();
         // The larger crowd would fill the table of users.

@@ -6,6 +6,7 @@ import io.raftlock.protocol.LockMode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.net.TestLeader.Client;
 
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import java.time.Duration;
 
 /** Requests that are committed long after they have arrived. */
 class LateCommitsTest {
-    private final TestLeader leader = new TestLeader();
+    private final TestLeader leader = new TestLeader(Snapshot.SAFE_DEFAULTS_FORMAT, Long.MAX_VALUE);
 
     @Test
     void anOpenDoesNotTakeTheConnectionFromASessionThatWasAttachedSince() {
@@ -53,7 +54,7 @@ class LateCommitsTest {
     }
 
     @Test
-    void theClusterClockWaitsForAForcedReleaseThatIsCommittedLate() {
+    void inFormat9TheClusterClockWaitsForAForcedReleaseThatIsCommittedLate() {
         long sentMillis = forceWithoutCommit();
 
         long stoppedMillis = clusterMillisAfter(Duration.ofSeconds(5));

@@ -423,7 +423,8 @@ class SessionTickerTest {
                 0,
                 List.of(),
                 List.of(),
-                BigInteger.ZERO);
+                BigInteger.ZERO,
+                null);
     }
 
     /** This node leads, with those sessions in the state. */

@@ -89,7 +89,7 @@ final class Beliefs {
         if (state == SessionState.ACTIVE || state == SessionState.SUSPECT) {
             SessionId session = program.client.sessionId().orElseThrow();
             require(
-                    world.history.isAlive(session) || world.history.isWithdrawn(session),
+                    world.history.isAlive(session) || world.history.isMarked(session),
                     "session %s has ended under its client",
                     session);
         }
@@ -204,7 +204,7 @@ final class Beliefs {
             if (!isExtending) {
                 promisedUntilNanos = Math.max(promisedUntilNanos, endNanos);
             }
-            if (claim == null || world.history.isWithdrawn(claim.session())) {
+            if (claim == null) {
                 return;
             }
             if (!left.isZero()) {
@@ -212,10 +212,12 @@ final class Beliefs {
                         endNanos <= toldEndNanos.getOrDefault(numbered(claim), Long.MAX_VALUE),
                         "%s outlasts the end that its client was told",
                         this);
-                // Who has not heard of a forced release with a grace period can rely on its token
-                // alone.
+                // No operator ends a hold before its holder knows or its lease has ended, except
+                // with a grace period. The holder can then rely on its token alone.
                 require(
-                        world.history.isHeld(claim, token) || recalls().isOvertaken(claim),
+                        world.history.isHeld(claim, token)
+                                || recalls().isOvertaken(claim)
+                                || world.history.isOvertaken(claim.session()),
                         "%s is believed, and the log has ended it",
                         this);
             } else if (isPromised()) {
@@ -252,7 +254,7 @@ final class Beliefs {
 
         /** Whether an operator has stepped in, which voids the promises to the holder. */
         private boolean isTakenAway() {
-            return world.history.isWithdrawn(claim.session()) || recalls().isForced(claim);
+            return world.history.isMarked(claim.session()) || recalls().isForced(claim);
         }
 
         private boolean conflictsWith(Belief other) {

@@ -71,7 +71,10 @@ final class ConnectionChecks {
         } else if (due != null
                 && response instanceof Response.Refused refused
                 && refused.code() == ErrorCode.SESSION_EXPIRED) {
-            require(history.isEnded(due.session), "%s is said to have ended", due.session);
+            require(
+                    history.isEnded(due.session) || history.isMarked(due.session),
+                    "%s is said to have ended",
+                    due.session);
         }
     }
 

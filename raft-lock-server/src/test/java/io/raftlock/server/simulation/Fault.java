@@ -41,6 +41,8 @@ record Fault(Kind kind, int afterMillis, int target, int millis) {
         /** All nodes are lost; a new cluster begins with a backup, or with the last survivor. */
         REFOUND,
         /** The secret of the clients' user is renewed, which ends their sessions. */
-        WITHDRAW
+        WITHDRAW,
+        /** An operator ends a session, or forces the release of its holds. */
+        EVICT
     }
 }

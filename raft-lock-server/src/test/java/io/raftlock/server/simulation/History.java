@@ -129,9 +129,14 @@ final class History {
         return !modelOf(session).isEnded(session);
     }
 
-    /** Whether the session ended with its user: its client learns of that late. */
-    boolean isWithdrawn(SessionId session) {
-        return modelOf(session).isWithdrawn(session);
+    /** Whether an operator has ended the session, or is ending it. */
+    boolean isMarked(SessionId session) {
+        return modelOf(session).isMarked(session);
+    }
+
+    /** Whether an operator has chosen to end the session whether or not its client knows. */
+    boolean isOvertaken(SessionId session) {
+        return modelOf(session).isOvertaken(session);
     }
 
     private Model modelOf(SessionId session) {

@@ -16,6 +16,7 @@ import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Applied;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.Ending;
 import io.raftlock.server.lock.Entry;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Handover;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -55,6 +57,13 @@ final class Model {
         long lastCommand;
         long deadlineMillis;
         long answeredUpTo;
+
+        /** The entry in which an operator began to end the session, or 0. */
+        long markIndex;
+
+        boolean awaitsDeadline;
+        long endMillis = Long.MAX_VALUE;
+
         final Map<Long, Outcome> answers = new HashMap<>();
 
         Known(Command.OpenSession open, long position) {
@@ -77,7 +86,12 @@ final class Model {
     /** The ids of the users by their names; of a new one for each new secret. */
     private final Map<String, Long> users = new HashMap<>();
 
-    private final Set<SessionId> withdrawn = new HashSet<>();
+    /** The sessions that have ended by a grace period, or by the rules before format 10. */
+    private final Set<SessionId> overtaken = new HashSet<>();
+
+    /** The deadlines of ending sessions that come from a grace period. */
+    private final Map<SessionId, Long> graceEnds = new HashMap<>();
+
     private final List<Notice> expected = new ArrayList<>();
     private final ModelRecalls recalls = new ModelRecalls(locks, expected::add);
     private final ModelQuotas quotas =
@@ -89,6 +103,7 @@ final class Model {
      */
     private Outcome actual;
 
+    private long index;
     private long clockMillis;
     private int format = Snapshot.FIRST_FORMAT;
     private long membershipVersion;
@@ -149,6 +164,7 @@ final class Model {
     }
 
     void apply(long index, Entry entry, Applied effect) {
+        this.index = index;
         clockMillis = Math.max(clockMillis, entry.stampMillis());
         expected.clear();
         for (int slot = 0; slot < entry.commands().size(); slot++) {
@@ -218,13 +234,19 @@ final class Model {
     private Outcome outcomeOf(long at, Command command) {
         return switch (command.kind()) {
             case OPEN_SESSION, OPEN_SESSION_OF_USER -> open(at, (Command.OpenSession) command);
-            case CHANGE_USER -> changeUser(at, ((Command.ChangeUser) command).change());
+            case CHANGE_USER, CHANGE_USER_WITH_GRACE ->
+                    changeUser(at, (Command.ChangeUser) command);
+            case END_SESSION -> endSession(at, (Command.EndSession) command);
+            case START_DEADLINES ->
+                    startDeadlines(((Command.StartDeadlines) command).appliedIndex());
+            case FORCE_DELETE, FORCE_DELETE_WITH_GRACE -> delete(at, (Command.ForceDelete) command);
             case CLOSE_SESSION -> close(at, (Command.CloseSession) command);
             case EXPIRE_SESSION -> expire(at, (Command.ExpireSession) command);
             case EXPIRE_HOLD -> expireHold(at, (Command.ExpireHold) command);
             case CHECKPOINT_TTL -> checkpointTtl((Command.CheckpointTtl) command);
             case RESET_TTL -> resetTtl(at, ((Command.ResetTtl) command).session());
             case STAMP -> {
+                endOverdue(at);
                 locks.all().forEach(lock -> expireStored(at, lock));
                 yield new Outcome.Done();
             }
@@ -250,7 +272,7 @@ final class Model {
                     once(at, command.request(), ((Command.Numbered) command).extras());
             case SET_KEY_LIMITS, SET_KEY_LIMITS_WITH_GRACE, ANNOUNCE_CLOCK -> new Outcome.Done();
             case ATTRIBUTED -> outcomeOf(at, ((Command.Attributed) command).command());
-            case FORCE_DELETE, RESTART_GRACE, SET_QUOTA_OF_STORED, DISCARD_ANSWERS ->
+            case RESTART_GRACE, SET_QUOTA_OF_STORED, DISCARD_ANSWERS ->
                     throw new IllegalArgumentException("the simulation does not make " + command);
             case FORCE_RELEASE, FORCE_RELEASE_OF_SESSION -> force((Command.ForceRelease) command);
             case SET_QUOTA -> quotas.set(((Command.SetQuota) command).quota());
@@ -260,7 +282,35 @@ final class Model {
     private Outcome force(Command.ForceRelease force) {
         return force.graceMillis() < 0 && format < Snapshot.SAFE_DEFAULTS_FORMAT
                 ? new Outcome.Refused(ErrorCode.MALFORMED)
-                : recalls.force(force, clockMillis, id -> sessions.get(id).open.ttlMillis());
+                : recalls.force(
+                        force,
+                        clockMillis,
+                        format < Snapshot.ENDINGS_FORMAT ? 0 : index,
+                        this::ttlMillis);
+    }
+
+    private long ttlMillis(SessionId session) {
+        return sessions.get(session).open.ttlMillis();
+    }
+
+    /** The operator deletes only mutexes, under which nothing but a reservation is stored. */
+    private Outcome delete(long at, Command.ForceDelete delete) {
+        Optional<Grant> reserved =
+                locks.get(delete.name()).holds().stream().filter(Grant::isReservation).findAny();
+        if (reserved.isEmpty()) {
+            return new Outcome.Refused(ErrorCode.NOT_HOLDER);
+        }
+        if (delete.graceMillis() < 0 && format >= Snapshot.ENDINGS_FORMAT) {
+            return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
+        }
+
+        if (delete.graceMillis() > 0) {
+            recalls.revoke(reserved.get(), clockMillis + delete.graceMillis());
+        } else {
+            locks.end(reserved.get());
+            admitWaiters(at);
+        }
+        return new Outcome.Done();
     }
 
     // -- sessions
@@ -269,6 +319,9 @@ final class Model {
         for (Map.Entry<SessionId, Known> each : sessions.entrySet()) {
             Known known = each.getValue();
             if (!known.ended && known.open.secret().equals(open.secret())) {
+                if (known.markIndex != 0) {
+                    return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
+                }
                 known.spoke(at);
                 return new Outcome.SessionOpened(each.getKey(), known.open.ttlMillis());
             }
@@ -319,7 +372,7 @@ final class Model {
         if (isEnded(id) || sessions.get(id).lastCommand != expire.lastCommand()) {
             return new Outcome.Overtaken();
         }
-        end(at, List.of(id), EndReason.SESSION_EXPIRED);
+        end(at, List.of(id), isMarked(id) ? EndReason.SESSION_CLOSED : EndReason.SESSION_EXPIRED);
         return new Outcome.Done();
     }
 
@@ -358,29 +411,112 @@ final class Model {
         return new Outcome.Done();
     }
 
-    /** Users are added and get new secrets. */
-    private Outcome changeUser(long at, UserChange change) {
-        String name = change.name();
-        if (change instanceof UserChange.Add) {
+    /** Users are added, get new secrets, and are removed. */
+    private Outcome changeUser(long at, Command.ChangeUser command) {
+        String name = command.change().name();
+        if (command.change() instanceof UserChange.Add) {
             users.putIfAbsent(name, name.equals(User.ANYONE.name()) ? 0 : epochBase + at);
             return new Outcome.Done();
         }
-        long former = users.put(name, epochBase + at);
-        List<SessionId> ended =
-                sessions.entrySet().stream()
-                        .filter(each -> !each.getValue().ended)
-                        .filter(each -> each.getValue().open.user() == former)
-                        .map(Map.Entry::getKey)
-                        .sorted(Comparator.comparingLong(SessionId::value))
-                        .toList();
-        withdrawn.addAll(ended);
-        end(at, ended, EndReason.SESSION_CLOSED);
+        if (!users.containsKey(name)) {
+            return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
+        }
+
+        long former =
+                command.change() instanceof UserChange.Remove
+                        ? users.remove(name)
+                        : users.put(name, epochBase + at);
+        List<SessionId> own = openSessions(known -> known.open.user() == former);
+        if (format < Snapshot.ENDINGS_FORMAT) {
+            own.forEach(id -> sessions.get(id).markIndex = index);
+            overtaken.addAll(own);
+            end(at, own, EndReason.SESSION_CLOSED);
+        } else {
+            mark(at, own, command.graceMillis());
+        }
         return new Outcome.Done();
     }
 
-    /** Whether the session ended with its user, before its client could know. */
-    boolean isWithdrawn(SessionId id) {
-        return withdrawn.contains(id);
+    private List<SessionId> openSessions(Predicate<Known> filter) {
+        return sessions.keySet().stream()
+                .filter(id -> !isEnded(id) && filter.test(sessions.get(id)))
+                .sorted()
+                .toList();
+    }
+
+    private Outcome endSession(long at, Command.EndSession end) {
+        if (isEnded(end.session())) {
+            return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
+        }
+        mark(at, List.of(end.session()), end.graceMillis());
+        return new Outcome.SessionClosed();
+    }
+
+    private void mark(long at, List<SessionId> marked, long graceMillis) {
+        locks.waiters()
+                .filter(waiter -> marked.contains(waiter.session()) && waiter.ticket() == 0)
+                .toList()
+                .forEach(waiter -> locks.dequeue(waiter.session(), waiter.number()));
+        admitWaiters(at);
+
+        for (SessionId id : marked) {
+            Known known = sessions.get(id);
+            if (locks.holdsOf(id).isEmpty()
+                    && locks.waiters().noneMatch(waiter -> waiter.session().equals(id))) {
+                known.markIndex = index;
+                end(at, List.of(id), EndReason.SESSION_CLOSED);
+                continue;
+            }
+
+            if (known.markIndex == 0) {
+                known.markIndex = index;
+                known.awaitsDeadline = true;
+                expected.add(new Notice.SessionEnding(id));
+            }
+            if (graceMillis >= 0) {
+                long endMillis = clockMillis + graceMillis + ModelRecalls.STOP_MILLIS;
+                known.endMillis = Math.min(known.endMillis, endMillis);
+                graceEnds.merge(id, endMillis, Math::min);
+            }
+        }
+    }
+
+    private Outcome startDeadlines(long seenIndex) {
+        for (SessionId id : openSessions(known -> known.awaitsDeadline)) {
+            Known known = sessions.get(id);
+            if (known.markIndex <= seenIndex) {
+                known.awaitsDeadline = false;
+                known.endMillis =
+                        Math.min(
+                                known.endMillis,
+                                clockMillis + ttlMillis(id) + ModelRecalls.STOP_MILLIS);
+            }
+        }
+        recalls.startDeadlines(seenIndex, clockMillis, this::ttlMillis);
+        return new Outcome.Done();
+    }
+
+    private void endOverdue(long at) {
+        List<SessionId> overdue =
+                openSessions(known -> known.endMillis <= clockMillis).stream()
+                        .sorted(Comparator.comparingLong(id -> sessions.get(id).endMillis))
+                        .toList();
+        overdue.stream()
+                .filter(id -> graceEnds.getOrDefault(id, Long.MAX_VALUE) <= clockMillis)
+                .forEach(overtaken::add);
+        if (!overdue.isEmpty()) {
+            end(at, overdue, EndReason.SESSION_CLOSED);
+        }
+    }
+
+    /** Whether an operator has ended the session, or is ending it. */
+    boolean isMarked(SessionId id) {
+        return knows(id) && sessions.get(id).markIndex != 0;
+    }
+
+    /** Whether an operator has chosen to end the session whether or not its client knows. */
+    boolean isOvertaken(SessionId id) {
+        return overtaken.contains(id);
     }
 
     private void end(long at, List<SessionId> together, EndReason reason) {
@@ -408,7 +544,12 @@ final class Model {
             return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
         }
         Known session = sessions.get(command.session());
-        session.spoke(at);
+        if (session.markIndex == 0) {
+            session.spoke(at);
+        } else if (!(command instanceof Request.Release
+                || command instanceof Request.CancelAcquire)) {
+            return new Outcome.Refused(ErrorCode.SESSION_EXPIRED);
+        }
         session.answeredUpTo = Math.max(session.answeredUpTo, command.answeredUpTo());
         if (command.number() <= session.answeredUpTo) {
             return new Outcome.Refused(ErrorCode.ALREADY_COMPLETED);
@@ -641,7 +782,7 @@ final class Model {
         long deadlineMillis =
                 Math.min(
                         clockMillis + extend.holdMillis(),
-                        Math.max(clockMillis, recalls.latestEndMillis(hold.get().claim())));
+                        Math.max(clockMillis, recalls.latestExtensionMillis(hold.get().claim())));
         locks.setDeadline(hold.get(), deadlineMillis);
         return new Outcome.Granted(extend.token(), deadlineMillis);
     }
@@ -878,6 +1019,18 @@ final class Model {
                     session.deadlineMillis() == known.deadlineMillis,
                     "session %s has a TTL checkpoint in the model alone, or in the state alone",
                     session.id());
+            Ending ending = session.ending();
+            require(
+                    ending == null
+                            ? known.markIndex == 0
+                            : ending.noticeIndex() == (known.awaitsDeadline ? known.markIndex : 0)
+                                    && ending.deadlineMillis()
+                                            == (known.endMillis == Long.MAX_VALUE
+                                                    ? 0
+                                                    : known.endMillis),
+                    "session %s has the mark %s",
+                    session.id(),
+                    ending);
         }
         require(
                 state.users().stream()

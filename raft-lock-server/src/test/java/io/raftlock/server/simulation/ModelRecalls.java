@@ -33,7 +33,7 @@ import java.util.function.ToLongFunction;
 /** The spare tokens and the recalls of the model, also of holds that have ended. */
 final class ModelRecalls {
     /** What a holder has to stop after its grace. */
-    private static final long STOP_MILLIS = 500;
+    static final long STOP_MILLIS = 500;
 
     private final ModelLocks locks;
     private final Consumer<Notice> notices;
@@ -43,6 +43,9 @@ final class ModelRecalls {
 
     /** The holds that were ended by force only after their holders could have heard of it. */
     private final Set<Claim> awaited = new HashSet<>();
+
+    /** The earliest end that a grace period has given each hold. */
+    private final Map<Claim, Long> graceEnds = new HashMap<>();
 
     ModelRecalls(ModelLocks locks, Consumer<Notice> notices) {
         this.locks = locks;
@@ -101,13 +104,21 @@ final class ModelRecalls {
     void wanted(LockName name) {
         for (Grant hold : locks.get(name).holds()) {
             if (isCached(hold) && !recalls.containsKey(hold.claim())) {
-                recall(hold, 0, false, "");
+                recall(hold, 0, false, 0, "");
             }
         }
     }
 
+    /**
+     * Applies a forced release.
+     *
+     * @param index of its entry, or 0 in a format in which it sets every deadline itself
+     */
     Outcome force(
-            Command.ForceRelease force, long clockMillis, ToLongFunction<SessionId> ttlMillis) {
+            Command.ForceRelease force,
+            long clockMillis,
+            long index,
+            ToLongFunction<SessionId> ttlMillis) {
         boolean waits = force.graceMillis() < 0;
         long token = force.token();
         boolean isForAny = force.session().value() == 0;
@@ -136,18 +147,42 @@ final class ModelRecalls {
             }
             long endMillis = graceEndMillis + STOP_MILLIS;
             if (endMillis < latestEndMillis(hold.claim())) {
-                recall(hold, graceEndMillis, waits, force.reason());
-            }
-            if (!isCached(hold)
-                    && (hold.deadlineMillis() == 0 || endMillis < hold.deadlineMillis())) {
-                locks.setDeadline(hold, endMillis);
+                recall(hold, graceEndMillis, waits, waits ? index : 0, force.reason());
+                if (!waits) {
+                    graceEnds.merge(hold.claim(), endMillis, Math::min);
+                }
+                if (!waits || index == 0) {
+                    endBy(hold, endMillis);
+                }
             }
         }
+
         return meant.isEmpty() ? new Outcome.Refused(ErrorCode.NOT_HOLDER) : new Outcome.Done();
     }
 
+    private void endBy(Grant hold, long endMillis) {
+        if (!isCached(hold) && (hold.deadlineMillis() == 0 || endMillis < hold.deadlineMillis())) {
+            locks.setDeadline(hold, endMillis);
+        }
+    }
+
+    void startDeadlines(long seenIndex, long clockMillis, ToLongFunction<SessionId> ttlMillis) {
+        recalls.replaceAll(
+                (claim, recall) -> {
+                    Optional<Grant> hold = holdOf(claim);
+                    if (recall.noticeIndex() == 0
+                            || recall.noticeIndex() > seenIndex
+                            || hold.isEmpty()) {
+                        return recall;
+                    }
+                    long graceEndMillis = clockMillis + ttlMillis.applyAsLong(claim.session());
+                    endBy(hold.get(), graceEndMillis + STOP_MILLIS);
+                    return new Recall(recall.number(), recall.token(), graceEndMillis, false, true);
+                });
+    }
+
     /** Without its secret, nobody can take the reservation up. */
-    private void revoke(Grant reserved, long endMillis) {
+    void revoke(Grant reserved, long endMillis) {
         LockRequest lock = reserved.claim().lock();
         Claim claim =
                 new Claim(
@@ -168,9 +203,16 @@ final class ModelRecalls {
                                 null)));
     }
 
-    private void recall(Grant hold, long graceEndMillis, boolean isImmediate, String reason) {
+    private void recall(
+            Grant hold, long graceEndMillis, boolean isImmediate, long noticeIndex, String reason) {
         Recall recall =
-                new Recall(hold.claim().number(), hold.token(), graceEndMillis, false, isImmediate);
+                new Recall(
+                        hold.claim().number(),
+                        hold.token(),
+                        graceEndMillis,
+                        false,
+                        isImmediate,
+                        noticeIndex);
         recalls.put(hold.claim(), recall);
         notices.accept(new Notice.HoldRecalled(hold.claim().session(), recall, reason));
     }
@@ -187,12 +229,20 @@ final class ModelRecalls {
                 : recall.graceEndMillis() + STOP_MILLIS;
     }
 
+    /** Returns how far the hold can be extended. A deadline that has not started sets no limit. */
+    long latestExtensionMillis(Claim claim) {
+        return isForced(claim) && recalls.get(claim).noticeIndex() == 0
+                ? latestEndMillis(claim)
+                : Long.MAX_VALUE;
+    }
+
     /** The time of a hold is over. Returns what its client is told. */
     EndReason expire(Grant hold) {
         if (!isForced(hold.claim())) {
             return EndReason.MAX_HOLD_REACHED;
         }
-        if (recalls.get(hold.claim()).isImmediate()) {
+        if (recalls.get(hold.claim()).isImmediate()
+                && hold.deadlineMillis() < graceEnds.getOrDefault(hold.claim(), Long.MAX_VALUE)) {
             awaited.add(hold.claim());
         }
         recalls.compute(

@@ -108,6 +108,12 @@ enum Narrowed {
             fault(WITHDRAW, 0, 0),
             fault(KILL_CLIENT, 0, 0)),
 
+    /** Operators evict clients that do not hear of it, with slow commits and changing leaders. */
+    EVICTIONS(Workload.MUTEXES, 4, evictions(Fault.Kind.EVICT)),
+    EVICTIONS_OF_CACHED_LOCKS(Workload.CACHED_LOCKS, 4, evictions(Fault.Kind.EVICT)),
+    EVICTIONS_OF_EARLY_GRANTS(Workload.HOT_LOCKS, 2, evictions(Fault.Kind.EVICT)),
+    EVICTIONS_OF_USERS(Workload.HOT_AND_MIXED, 3, evictions(WITHDRAW)),
+
     /** Clients die, and leaders change before the sessions of the dead can end. */
     MANY_LEADERS(Workload.MUTEXES, 6, fault(KILL_CLIENT, 0, 0), fault(ELECT, 5_000, 0)),
 
@@ -160,6 +166,17 @@ enum Narrowed {
     private static Fault[] lostClients() {
         return new Fault[] {
             fault(STALL, 1_500, 200), fault(CUT_OFF, 50, 3_000), fault(ELECT, 20, 0)
+        };
+    }
+
+    private static Fault[] evictions(Fault.Kind command) {
+        return new Fault[] {
+            fault(STALL, 2_500, 1_200),
+            fault(command, 20, 0),
+            fault(CUT_OFF, 1_100, 3_000),
+            fault(command, 4_000, 0),
+            fault(RESET, 0, 0),
+            fault(ELECT, 20, 0)
         };
     }
 
@@ -261,6 +278,10 @@ enum Narrowed {
                     MANY_LEADERS;
             case A_RESTORED_CLUSTER_SERVES_AT_ONCE, TOKENS_AFTER_A_RESTORE_START_ABOVE_THE_COPY ->
                     REFOUNDED;
+            case AN_ENDING_SESSION_IS_RENEWED,
+                    NO_LEADER_STARTS_A_DEADLINE,
+                    AN_OPERATOR_ENDS_A_SESSION_AT_ONCE ->
+                    EVICTIONS;
             case THE_CLUSTER_ID_IS_NOT_CHECKED -> FOREIGN_NODE;
             default -> MUTEXES;
         };

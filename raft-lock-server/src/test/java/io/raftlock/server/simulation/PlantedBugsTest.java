@@ -19,7 +19,7 @@ class PlantedBugsTest {
 
     /**
      * The bugs that CI searches for: foreign nodes, retries, sessions, snapshots, restores,
-     * exclusion, leases, tokens and early hand-over.
+     * exclusion, leases, tokens, early hand-over and sessions that operators end.
      */
     static Set<Mutation> sample() {
         return EnumSet.of(
@@ -32,7 +32,10 @@ class PlantedBugsTest {
                 Mutation.A_LEASE_IS_COUNTED_FROM_THE_ANSWER,
                 Mutation.A_SPARE_TOKEN_IS_USED_TWICE,
                 Mutation.A_LOCK_IS_HANDED_OVER_BELOW_THE_FLOOR,
-                Mutation.A_QUERY_OVERTAKES_A_HAND_OVER);
+                Mutation.A_QUERY_OVERTAKES_A_HAND_OVER,
+                Mutation.AN_ENDING_SESSION_IS_RENEWED,
+                Mutation.AN_OPERATOR_ENDS_A_SESSION_AT_ONCE,
+                Mutation.NO_LEADER_STARTS_A_DEADLINE);
     }
 
     static Set<Mutation> others() {

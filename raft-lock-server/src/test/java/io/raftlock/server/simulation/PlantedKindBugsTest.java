@@ -40,7 +40,7 @@ class PlantedKindBugsTest {
         A_RIGHT_IS_CHECKED_AGAINST_AN_OLD_STATE(
                 "lock/Access", "byId.put(user.id(), user);", "byId.putIfAbsent(user.id(), user);"),
         A_WAIT_OUTLIVES_ITS_RIGHT(
-                "lock/SessionCommands",
+                "lock/SessionEndings",
                 "claims.denyWaits(position,",
                 "if (false) claims.denyWaits(position,"),
         A_RIGHT_FOR_SOME_LOCKS_IS_ONE_FOR_ALL(

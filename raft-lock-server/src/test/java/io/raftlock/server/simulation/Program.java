@@ -267,7 +267,8 @@ final class Program {
                 case LEASE_RAN_OUT, SESSION_EXPIRED -> world.count(Feature.SESSION_LOST);
                 case CLIENT_CLOSED -> expect(isClosing, failure);
 
-                case SESSION_CLOSED, NO_LONGER_HELD -> {}
+                case SESSION_CLOSED -> world.count(Feature.SESSION_ENDED_BY_OPERATOR);
+                case NO_LONGER_HELD -> {}
             }
         } else if (failure instanceof LockRefusedException refused) {
             expect(refused.code() == RefusalCode.INCOMPATIBLE, failure);

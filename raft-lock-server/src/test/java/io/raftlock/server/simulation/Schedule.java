@@ -150,7 +150,8 @@ record Schedule(
     }
 
     /** What ends all sessions is rare. */
-    private static final Set<Fault.Kind> RARE = EnumSet.of(Fault.Kind.REFOUND, Fault.Kind.WITHDRAW);
+    private static final Set<Fault.Kind> RARE =
+            EnumSet.of(Fault.Kind.REFOUND, Fault.Kind.WITHDRAW, Fault.Kind.EVICT);
 
     /** In so many schedules, one loses its cluster, and one withdraws the clients' user. */
     private static final int RARELY = 8;

@@ -1,7 +1,10 @@
 package io.raftlock.server.simulation;
 
+import static io.raftlock.protocol.Request.ForceRelease.UNTIL_HEARD;
+
 import io.raftlock.client.Credentials;
 import io.raftlock.protocol.LockName;
+import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.Login;
 import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Quota;
@@ -12,13 +15,17 @@ import io.raftlock.protocol.UserChange;
 import io.raftlock.server.lock.Access;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.SessionRecord;
+import io.raftlock.server.lock.Snapshot;
 import io.raftlock.server.lock.User;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Frees locks by force, sets quotas and renews secrets, at the leader. It waits for no answer. */
+/**
+ * Ends holds and sessions, sets quotas and changes users, at the leader. It waits for no answer.
+ */
 final class SimOperator {
     private static final String ADMIN = "admin";
     private static final String FIRST_SECRET = "first";
@@ -28,6 +35,9 @@ final class SimOperator {
             List.of(Quota.Resource.SESSIONS, Quota.Resource.LOCKS, Quota.Resource.WAITERS);
     private static final List<Quota.Resource> OF_FRONT_END =
             List.of(Quota.Resource.CONNECTIONS, Quota.Resource.REQUESTS);
+
+    private static final long RESISTING_PAUSE_MILLIS = 250;
+    private static final int MAX_RESISTING_ROUNDS = 1_000;
 
     private final World world;
     private final SimCluster cluster;
@@ -44,8 +54,74 @@ final class SimOperator {
     void workFor(long millis) {
         for (long at = 0; at < millis; at += chance.between(0, 600)) {
             world.timeline.inMillis(
-                    at, chance.percent(70) ? this::forceRelease : this::setQuotaForAWhile);
+                    at, chance.percent(70) ? this::endSomething : this::setQuotaForAWhile);
         }
+    }
+
+    private void endSomething() {
+        List<SessionRecord> sessions = world.history.state().sessions();
+        if (chance.percent(8) && !sessions.isEmpty()) {
+            endSession(chance.oneOf(sessions).id());
+        } else if (chance.percent(10)) {
+            deleteReservations();
+        } else {
+            forceRelease();
+        }
+    }
+
+    /** Takes away all that the session holds, with one command or another. */
+    void evict(SessionId session) {
+        if (chance.percent(60)) {
+            endSession(session);
+            return;
+        }
+        for (LockName name : world.locks) {
+            send(new Request.ForceRelease(ADMIN, name, 0, UNTIL_HEARD, "stuck", session));
+        }
+    }
+
+    private long anyGraceMillis() {
+        return chance.percent(75) ? UNTIL_HEARD : chance.oneOf(List.of(0L, 300L, 5_000L));
+    }
+
+    private void endSession(SessionId session) {
+        if (world.history.state().format() >= Snapshot.ENDINGS_FORMAT) {
+            send(new Request.EndSession(ADMIN, session, "stuck", anyGraceMillis()));
+            resist(session);
+        }
+    }
+
+    private void deleteReservations() {
+        for (LockName name : world.locks) {
+            if (world.history.holds(name).stream().anyMatch(Grant::isReservation)
+                    && world.schedule.workload().hasReservations()) {
+                send(new Request.ForceDelete(ADMIN, List.of(name), "stuck", anyGraceMillis()));
+            }
+        }
+    }
+
+    /** Often has somebody with the session's secret do everything that would keep it alive. */
+    private void resist(SessionId id) {
+        if (chance.percent(60)) {
+            world.history.state().sessions().stream()
+                    .filter(session -> session.id().equals(id))
+                    .forEach(session -> resistLater(session, MAX_RESISTING_ROUNDS));
+        }
+    }
+
+    private void resistLater(SessionRecord session, int rounds) {
+        SessionId id = session.id();
+        if (rounds == 0 || world.history.isEnded(id)) {
+            return;
+        }
+        if (world.history.isMarked(id)) {
+            LockRequest lock = new LockRequest(world.locks.get(0), 1, 0, "");
+            send(
+                    new Request.Attach(id, session.secret()),
+                    new Request.KeepAlive(id, List.of()),
+                    new Request.Acquire(id, Integer.MAX_VALUE, 0, true, lock));
+        }
+        world.timeline.inMillis(RESISTING_PAUSE_MILLIS, () -> resistLater(session, rounds - 1));
     }
 
     private void forceRelease() {
@@ -63,7 +139,7 @@ final class SimOperator {
                         ADMIN,
                         name,
                         token,
-                        graceMillis % 2 == 1 ? Request.ForceRelease.UNTIL_HEARD : graceMillis,
+                        graceMillis % 2 == 1 ? UNTIL_HEARD : graceMillis,
                         "stuck");
         Request request = session == null ? force : force.ofSession(session);
         world.timeline.inMillis(
@@ -91,22 +167,41 @@ final class SimOperator {
         send(new Request.SetQuota(ADMIN, none));
     }
 
-    /** Renews the secret of the programs' user. The first times, there is no such user yet. */
+    /**
+     * Renews the secret of the programs' user, or removes the anonymous one. The first times, there
+     * are no users yet.
+     */
     void withdrawUser() {
         if (cluster.leader() == null) {
             return;
         }
         Access access = cluster.leader().read(LockStateMachine::access);
+        if (access.isOn()
+                && access.find(User.ANYONE.name()) != null
+                && !world.schedule.has(Schedule.Trait.GATEWAYS)
+                && chance.percent(50)) {
+            endSessionsOf(new UserChange.Remove(User.ANYONE.name()), User.ANYONE);
+            return;
+        }
+
         String secret = access.isOn() ? "secret-" + secretsByHash.size() : FIRST_SECRET;
         String hash = Login.hash(secret);
         secretsByHash.put(hash, secret);
-        UserChange change =
-                access.isOn()
-                        ? new UserChange.Renew(SimCluster.USER, hash)
-                        : access.find(User.ANYONE.name()) == null
-                                ? new UserChange.Add(User.ANYONE.name(), "")
-                                : new UserChange.Add(SimCluster.USER, hash);
-        send(new Request.ChangeUser(ADMIN, change));
+        if (access.isOn()) {
+            endSessionsOf(
+                    new UserChange.Renew(SimCluster.USER, hash), access.find(SimCluster.USER));
+        } else if (access.find(User.ANYONE.name()) == null) {
+            send(new Request.ChangeUser(ADMIN, new UserChange.Add(User.ANYONE.name(), "")));
+        } else {
+            send(new Request.ChangeUser(ADMIN, new UserChange.Add(SimCluster.USER, hash)));
+        }
+    }
+
+    private void endSessionsOf(UserChange change, User user) {
+        send(new Request.ChangeUser(ADMIN, change, anyGraceMillis()));
+        world.history.state().sessions().stream()
+                .filter(session -> session.user() == user.id())
+                .forEach(session -> resist(session.id()));
     }
 
     /** Returns those that are valid now, or will be first. */
@@ -119,14 +214,18 @@ final class SimOperator {
         return new Credentials(SimCluster.USER, secret);
     }
 
-    private void send(Request request) {
+    private void send(Request... requests) {
         SimNode leader = cluster.leader();
         if (leader != null && leader.isAvailable()) {
             VirtualNode<?>.Connection connection = leader.accept(answer -> {}, () -> {});
             Request hello =
                     new Request.Hello(ProtocolLimits.NEWEST_VERSION, ProtocolLimits.NEWEST_VERSION);
             connection.receive(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 1, hello));
-            connection.receive(new RequestFrame(ProtocolLimits.DEFAULT_GROUP, 2, request));
+            long callId = 2;
+            for (Request request : requests) {
+                connection.receive(
+                        new RequestFrame(ProtocolLimits.DEFAULT_GROUP, callId++, request));
+            }
             connection.close();
         }
     }

@@ -3,6 +3,7 @@ package io.raftlock.server.simulation;
 import static io.raftlock.server.simulation.Violation.require;
 
 import io.raftlock.server.lock.LockStateMachine;
+import io.raftlock.server.lock.SessionRecord;
 import io.raftlock.server.lock.Snapshot;
 
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ final class Simulation {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long AFTER_FAULTS_MILLIS = 1_500;
     private static final long CHECK_MILLIS = 200;
+
+    /** Covers the holder's time to stop, and the recovery of the cluster from its last faults. */
+    private static final long ENDING_SLACK_MILLIS = 12_000;
 
     private final World world;
     private final Timeline timeline;
@@ -175,6 +179,7 @@ final class Simulation {
             case STALL -> cluster.stall(fault.millis());
             case REFUSE -> cluster.refuse(fault.millis());
             case WITHDRAW -> operator.withdrawUser();
+            case EVICT -> running.get(client).client.sessionId().ifPresent(operator::evict);
             case REFOUND -> cluster.refound(fault.target() % 2 == 0);
             case BLACKOUT -> cluster.nodes.forEach(each -> each.crash(fault.millis()));
         }
@@ -183,6 +188,7 @@ final class Simulation {
     /** With the faults over, every call ends and nothing is left. */
     private void finish() {
         cluster.heal();
+        awaitEndings();
         programs.forEach(Program::finish);
         gatewayUsers.forEach(GatewayUser::finish);
         await("a call has not ended", () -> programs.stream().allMatch(Program::isIdle));
@@ -201,6 +207,25 @@ final class Simulation {
         for (SimNode node : cluster.nodes) {
             node.applyTo(cluster.commitIndex());
             world.history.checkState(node.read(LockStateMachine::snapshot));
+        }
+    }
+
+    /** No session that an operator is ending outlasts its lease, whatever its client sends. */
+    private void awaitEndings() {
+        List<SessionRecord> ending =
+                world.history.state().sessions().stream()
+                        .filter(session -> session.ending() != null)
+                        .toList();
+        long startNanos = timeline.nowNanos();
+        for (SessionRecord session : ending) {
+            while (!world.history.isEnded(session.id())) {
+                require(
+                        TimeUnit.NANOSECONDS.toMillis(timeline.nowNanos() - startNanos)
+                                < session.ttlMillis() + ENDING_SLACK_MILLIS,
+                        "the ending session %s outlasts its lease",
+                        session.id());
+                runFor(CHECK_MILLIS);
+            }
         }
     }
 

@@ -36,7 +36,7 @@ class InterruptedWorkTest extends ThreadedClient {
 
     @BeforeEach
     void letForcedReleasesWaitForTheirHolders() throws Exception {
-        onLoop(() -> server.apply(new Command.RaiseFormat(Snapshot.SAFE_DEFAULTS_FORMAT)));
+        onLoop(() -> server.apply(new Command.RaiseFormat(Snapshot.ENDINGS_FORMAT)));
     }
 
     /** Returns at once, and ignores the thread's flag. */
@@ -107,6 +107,55 @@ class InterruptedWorkTest extends ThreadedClient {
         assertThat(job.get()).as("the flag is left set").isFalse();
         awaitOnLoop(() -> !server.isHeld("k"));
         assertThat(onLoop(() -> cluster.count(Request.Release.class))).isOne();
+    }
+
+    private void endSession() {
+        Command end =
+                new Command.EndSession(
+                        client.sessionId().orElseThrow(), Request.ForceRelease.UNTIL_HEARD);
+        loop.execute(() -> server.apply(end));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionThatAnOperatorEndsIsClosedWhenTheInterruptedBodyHasEnded(boolean isCached)
+            throws Exception {
+        CountDownLatch isInterrupted = new CountDownLatch(1);
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        Runnable body =
+                () -> {
+                    endSession();
+                    awaitFlag();
+                    isInterrupted.countDown();
+                    mayEnd.join();
+                };
+        FutureTask<Throwable> job =
+                inThread(
+                        () -> {
+                            if (isCached) {
+                                lock.lockWith(AcquireOptions.defaults().cacheFor(BOUND));
+                            }
+                            return catchThrowable(() -> lock.run(body));
+                        });
+
+        assertThat(isInterrupted.await(1, TimeUnit.MINUTES)).isTrue();
+        letPass(ProtocolLimits.FORCED_STOP_MILLIS + 200);
+        assertThat(onLoop(() -> server.isHeld("k"))).as("held while the body runs").isTrue();
+        mayEnd.complete(null);
+
+        assertThat(((LockLostException) job.get()).reason()).isEqualTo(LossReason.SESSION_CLOSED);
+        awaitOnLoop(() -> !server.isHeld("k"));
+    }
+
+    @Test
+    void aClientThatClosesRightAfterTheLossStillClosesItsEndingSession() throws Exception {
+        LockGrant grant = lock.acquire();
+        endSession();
+        grant.lost().toCompletableFuture().get(1, TimeUnit.MINUTES);
+
+        client.close();
+
+        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftlock.client.internal.base;
 
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -14,9 +15,18 @@ public interface Loop {
     /**
      * Runs the task on the loop, after all earlier ones. Thread-safe.
      *
-     * @throws java.util.concurrent.RejectedExecutionException after {@link #shutDown}
+     * @throws RejectedExecutionException after {@link #shutDown}
      */
     void execute(Runnable task);
+
+    /** Like {@link #execute}, for a task that is pointless once the client is closed. */
+    default void executeUnlessShutDown(Runnable task) {
+        try {
+            execute(task);
+        } catch (RejectedExecutionException closed) {
+            // All holds have ended with their session.
+        }
+    }
 
     /** Runs the task on the loop after the delay. Loop thread only. */
     Timer schedule(Runnable task, long delayNanos);

@@ -29,7 +29,8 @@ public final class Descriptions {
                 response.client().pid(),
                 response.metadata(),
                 response.waiters(),
-                new FencingToken(response.lastToken()));
+                new FencingToken(response.lastToken()),
+                response.isBeingReleased());
     }
 
     public static LockDetails details(LockName name, Response.LockDetails details) {
@@ -59,7 +60,8 @@ public final class Descriptions {
                         : Optional.of(new FencingToken(party.token())),
                 between(party.sinceMillis(), clockMillis, party.sinceMillis()),
                 between(clockMillis, party.untilMillis(), party.untilMillis()),
-                party.isCached());
+                party.isCached(),
+                party.isBeingReleased());
     }
 
     /**

@@ -7,7 +7,6 @@ import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -138,7 +137,7 @@ public final class CachedLock {
             needsTokens = tokens.startRenewal();
         }
         if (needsTokens) {
-            post(() -> cache.renew(this));
+            loop.executeUnlessShutDown(() -> cache.renew(this));
         }
         metrics.cached(-1);
         metrics.cacheHit(spec.lock());
@@ -220,10 +219,10 @@ public final class CachedLock {
             }
         }
         if (hasWaiters) {
-            post(() -> cache.released(this));
+            loop.executeUnlessShutDown(() -> cache.released(this));
         }
         if (needsCheck) {
-            post(this::checkExpiry);
+            loop.executeUnlessShutDown(this::checkExpiry);
         }
         return true;
     }
@@ -258,13 +257,5 @@ public final class CachedLock {
             metrics.cached(-1);
         }
         return currentUse;
-    }
-
-    private void post(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException closed) {
-            // The client is closed, and the hold has ended with its session.
-        }
     }
 }

@@ -78,13 +78,17 @@ public final class HoldWork {
         }
     }
 
+    public synchronized boolean isRunning() {
+        return stops != null && !stops.isEmpty();
+    }
+
     /**
      * Has the last piece of work run the task when it ends, in place of any earlier task.
      *
      * @return false if no work is running, in which case the task never runs
      */
     public synchronized boolean afterLast(Runnable task) {
-        boolean isRunning = stops != null && !stops.isEmpty();
+        boolean isRunning = isRunning();
         afterLast = isRunning ? task : null;
         return isRunning;
     }

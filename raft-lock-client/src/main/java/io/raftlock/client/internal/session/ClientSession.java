@@ -66,10 +66,14 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
     private record OpenState(SessionId id, Lease lease) {}
 
     /**
-     * What a session leaves behind: acquires that were never sent, releases without an answer, and
-     * the highest request number that it used.
+     * What a session leaves behind: acquires that were never sent, releases without an answer,
+     * holds under which work may still be running, and the highest request number that it used.
      */
-    record Leftovers(List<AcquireCall> unsent, List<ReleaseCall> releases, long lastNumber) {}
+    record Leftovers(
+            List<AcquireCall> unsent,
+            List<ReleaseCall> releases,
+            List<Hold> holds,
+            long lastNumber) {}
 
     /** Receives the session's events; implemented by {@link SessionKeeper}. */
     interface Keeper {
@@ -434,7 +438,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
         List<AcquireCall> queuedLocally = cache().queues().end();
         cache().evictAll();
         // End the holds before the acquires, so that an upgrade reports the loss of its read hold.
-        holds.loseAll(reason);
+        List<Hold> lostHolds = holds.loseAll(reason);
         List<NumberedRequest> pendingRequests = sender.unanswered();
         pendingRequests.addAll(sender.takeUnsentUrgent());
         List<AcquireCall> unsent = acquires.end(failure);
@@ -454,6 +458,7 @@ public final class ClientSession implements Lender, NumberedRequest.Session {
                         .filter(ReleaseCall.class::isInstance)
                         .map(ReleaseCall.class::cast)
                         .toList(),
+                lostHolds,
                 sender.lastNumber());
     }
 

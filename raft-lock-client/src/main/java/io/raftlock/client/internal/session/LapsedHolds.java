@@ -4,6 +4,7 @@ import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.request.AcquireCall;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,5 +50,9 @@ final class LapsedHolds {
     /** Returns the request numbers of the oldest lapsed holds. */
     List<Long> numbers(int max) {
         return byNumber.keySet().stream().limit(max).toList();
+    }
+
+    Collection<Hold> all() {
+        return byNumber.values();
     }
 }

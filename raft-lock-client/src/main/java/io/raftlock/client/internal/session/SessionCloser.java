@@ -2,15 +2,19 @@ package io.raftlock.client.internal.session;
 
 import io.raftlock.client.internal.base.Backoff;
 import io.raftlock.client.internal.base.Loop;
+import io.raftlock.client.internal.hold.Hold;
 import io.raftlock.client.internal.link.LeaderLink;
 import io.raftlock.client.internal.request.ReleaseCall;
 import io.raftlock.protocol.ErrorCode;
+import io.raftlock.protocol.ProtocolLimits;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +32,13 @@ final class SessionCloser {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long STOP_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(ProtocolLimits.FORCED_STOP_MILLIS);
+
     private final Loop loop;
     private final LeaderLink link;
     private final Backoff backoff;
+    private final Duration ttl;
 
     /** The sessions to close, each mapped to whether its lease ran out. */
     private final Map<ClientSession, Boolean> sessionsToClose = new LinkedHashMap<>();
@@ -41,9 +49,13 @@ final class SessionCloser {
      */
     private final List<ReleaseCall> releases = new ArrayList<>();
 
+    /** The sessions that an operator has ended, with the holds whose work they wait for. */
+    private final Map<ClientSession, List<Hold>> stoppingSessions = new LinkedHashMap<>();
+
     private @Nullable Runnable onAllClosed;
 
-    SessionCloser(Loop loop, LeaderLink link, RandomGenerator random) {
+    SessionCloser(Loop loop, LeaderLink link, RandomGenerator random, Duration ttl) {
+        this.ttl = ttl;
         this.loop = loop;
         this.link = link;
 
@@ -64,6 +76,41 @@ final class SessionCloser {
     }
 
     /**
+     * Closes a session that an operator has ended, once its holders have had time to stop and their
+     * work has ended. The cluster keeps its locks until then, but for at most one lease.
+     */
+    void closeAfterWork(ClientSession session, List<Hold> holds) {
+        if (holds.isEmpty()) {
+            close(session, /* hasLeaseRunOut= */ false);
+            return;
+        }
+
+        stoppingSessions.put(session, holds);
+        Loop.Timer _ = loop.schedule(() -> awaitWork(session, holds.iterator()), STOP_NANOS);
+        Loop.Timer _ = loop.schedule(() -> leaveToExpire(session), STOP_NANOS + ttl.toNanos());
+    }
+
+    private void awaitWork(ClientSession session, Iterator<Hold> holds) {
+        Runnable resume = () -> loop.executeUnlessShutDown(() -> awaitWork(session, holds));
+        while (holds.hasNext()) {
+            if (holds.next().work().afterLast(resume)) {
+                return;
+            }
+        }
+
+        if (stoppingSessions.remove(session) != null) {
+            close(session, /* hasLeaseRunOut= */ false);
+            finishIfAllClosed();
+        }
+    }
+
+    private void leaveToExpire(ClientSession session) {
+        if (stoppingSessions.remove(session) != null) {
+            finishIfAllClosed();
+        }
+    }
+
+    /**
      * Arranges for the given releases to complete, and for the task to run, once all sessions are
      * closed. Detaches among the releases fail at once. Called when the client is closed.
      */
@@ -77,6 +124,10 @@ final class SessionCloser {
                 releases.add(release);
             }
         }
+        // Work that has not stopped yet may never do so, and must not hold up the client's close.
+        stoppingSessions
+                .values()
+                .removeIf(holds -> holds.stream().anyMatch(hold -> hold.work().isRunning()));
         onAllClosed = task;
         finishIfAllClosed();
     }
@@ -87,7 +138,7 @@ final class SessionCloser {
     }
 
     private void finishIfAllClosed() {
-        if (onAllClosed != null && sessionsToClose.isEmpty()) {
+        if (onAllClosed != null && isIdle()) {
             releases.forEach(release -> release.promise().complete(release.hold()));
             releases.clear();
             onAllClosed.run();
@@ -95,7 +146,7 @@ final class SessionCloser {
     }
 
     boolean isIdle() {
-        return sessionsToClose.isEmpty();
+        return sessionsToClose.isEmpty() && stoppingSessions.isEmpty();
     }
 
     void linkUp() {

@@ -17,12 +17,12 @@ import io.raftlock.protocol.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -216,18 +216,10 @@ final class SessionHolds {
                         session.releaseUnawaited(cached == null ? hold : cached.granted());
                     }
                 };
-        if (!hold.work().afterLast(() -> post(release))) {
+        if (!hold.work().afterLast(() -> loop.executeUnlessShutDown(release))) {
             release.run();
         } else if (cached != null) {
             Loop.Timer _ = loop.schedule(release, session.leaseLeftNanos(loop.nanoTime()));
-        }
-    }
-
-    private void post(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException closed) {
-            // The client is closed, and the hold ends with its session.
         }
     }
 
@@ -272,9 +264,13 @@ final class SessionHolds {
         session.holdLost(hold);
     }
 
-    void loseAll(LossReason reason) {
+    /** Ends all holds, and returns them together with the lapsed ones. */
+    List<Hold> loseAll(LossReason reason) {
+        List<Hold> lost = new ArrayList<>(holds.values());
+        lost.addAll(lapsedHolds.all());
         holds.values().forEach(hold -> lose(hold, reason));
         holds.clear();
+        return lost;
     }
 
     /** Ends all holds as lost after an internal failure of the client, without sending anything. */

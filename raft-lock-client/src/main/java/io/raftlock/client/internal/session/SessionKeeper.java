@@ -137,7 +137,7 @@ public final class SessionKeeper
                                 context.cluster()),
                         this);
         opener = new SessionOpener(context, link, this);
-        closer = new SessionCloser(loop, link, platform.random());
+        closer = new SessionCloser(loop, link, platform.random(), settings.sessionTtl());
         describeCalls = new DescribeCalls(loop, link);
         keepAlives =
                 new KeepAlives(
@@ -353,8 +353,8 @@ public final class SessionKeeper
      * Handles rejected credentials by failing all queries, and all calls that are waiting for a
      * session to open.
      *
-     * <p>An open session is kept. If the client's user was removed, the session has ended anyway.
-     * If the node merely has outdated state, another node will confirm the session.
+     * <p>An open session is kept. If the client's user was removed, its lease runs out anyway. If
+     * the node merely has outdated state, another node will confirm the session.
      */
     @Override
     public void denied(Response.Refused refused) {
@@ -460,6 +460,8 @@ public final class SessionKeeper
         endingSession = null;
         if (reason == LossReason.LEASE_RAN_OUT) {
             closer.close(current, /* hasLeaseRunOut= */ true);
+        } else if (reason == LossReason.SESSION_CLOSED) {
+            closer.closeAfterWork(current, leftovers.holds());
         }
 
         leftovers.unsent().forEach(owner::resubmit);

@@ -87,9 +87,12 @@ public enum Mutation {
             "lock/LockStateMachine", "snapshot.limits().forEach(locks.limits()::put);", ""),
 
     A_SESSION_SURVIVES_ITS_USER(
-            "lock/SessionCommands",
-            "end(position, sessions.ofUser(oldUser.id()),",
-            "end(position, List.of(),"),
+            "lock/SessionEndings", "mark(position, userSessions,", "mark(position, List.of(),"),
+    AN_ENDING_SESSION_IS_RENEWED(
+            "net/Answers", "isEnding = state.isEnding(session);", "isEnding = false;"),
+    AN_OPERATOR_ENDS_A_SESSION_AT_ONCE(
+            "net/AdministrativeRequests", "end.graceMillis() <= 0 &&", "true ||"),
+    NO_LEADER_STARTS_A_DEADLINE("session/SessionTicker", "leaderTerm.startDeadlines();", ""),
     A_SESSION_OPENS_AFTER_ITS_USER_IS_GONE(
             "lock/SessionCommands", "if (access.find(open.user()) == null) {", "if (false) {"),
 
@@ -207,7 +210,7 @@ public enum Mutation {
             "lock/LockStateMachine",
             "session.recalls().forKeepAlive(pageSelector, pageSize)",
             "List.of()"),
-    A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "if (!hold.isCached()) {", "if (true) {"),
+    A_FORCED_RELEASE_ENDS_A_CACHED_HOLD("lock/Recalls", "!hold.isCached() && ", ""),
     AN_EXTENSION_OUTLASTS_A_FORCED_RELEASE(
             "lock/LockCommands", "forced.deadlineMillis()", "Long.MAX_VALUE"),
     A_QUOTA_COUNTS_WAITS_THAT_HAVE_ENDED(
