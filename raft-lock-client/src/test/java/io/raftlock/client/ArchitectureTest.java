@@ -15,6 +15,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 import io.raftlock.client.internal.base.ClientLog;
+import io.raftlock.client.internal.bridge.ApiAccess;
 
 /** Which packages of the client's jar may use which. */
 @AnalyzeClasses(packages = "io.raftlock", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -32,9 +33,16 @@ class ArchitectureTest {
                     .beFreeOfCycles()
                     .ignoreDependency(ENTRY_POINT, resideInAPackage(INTERNAL));
 
+    /** The guards use a client as applications do, and the bridge passes their queries to it. */
     @ArchTest
-    static final ArchRule nothingDependsOnTheEntryPoint =
-            noClasses().that(not(ENTRY_POINT)).should().dependOnClassesThat(ENTRY_POINT);
+    static final ArchRule onlyTheGuardsDependOnTheEntryPoint =
+            noClasses()
+                    .that(
+                            not(ENTRY_POINT)
+                                    .and(not(belongToAnyOf(ApiAccess.class)))
+                                    .and(resideOutsideOfPackage("..client.guard")))
+                    .should()
+                    .dependOnClassesThat(ENTRY_POINT);
 
     @ArchTest
     static final ArchRule onlyTheLinkUsesNetty =

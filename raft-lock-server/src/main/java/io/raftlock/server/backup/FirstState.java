@@ -117,7 +117,8 @@ public final class FirstState {
                 Deferred.NONE,
                 copy.keyLimits(),
                 /* receipts= */ List.of(),
-                format >= Snapshot.SAFE_DEFAULTS_FORMAT ? copy.longestKnownLeaseMillis() : 0);
+                format >= Snapshot.SAFE_DEFAULTS_FORMAT ? copy.longestKnownLeaseMillis() : 0,
+                List.of());
     }
 
     /**

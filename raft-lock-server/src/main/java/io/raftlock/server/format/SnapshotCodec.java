@@ -9,6 +9,7 @@ import io.raftlock.protocol.SessionSecret;
 import io.raftlock.server.lock.AnswerList;
 import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Ending;
+import io.raftlock.server.lock.ForcedRelease;
 import io.raftlock.server.lock.Invariant;
 import io.raftlock.server.lock.KeyLimits;
 import io.raftlock.server.lock.LockRecord;
@@ -81,6 +82,9 @@ public final class SnapshotCodec {
         writeReceipts(out, snapshot);
         if (hasSafeDefaults(snapshot.format())) {
             out.writeLong(snapshot.longestLeaseMillis());
+        }
+        if (hasEndings(snapshot.format())) {
+            out.writeList(snapshot.forcedReleases(), release -> DISK.write(out, release));
         }
         out.writeChecksum();
         out.flush();
@@ -172,7 +176,13 @@ public final class SnapshotCodec {
                                 () -> new Receipt(in.readLong(), in.readCount(), in.readLong()),
                                 keepRecords)
                         : List.of(),
-                hasSafeDefaults(format) ? in.readLong() : 0);
+                hasSafeDefaults(format) ? in.readLong() : 0,
+                hasEndings(format)
+                        ? readList(
+                                in.readCount(),
+                                () -> DISK.read(in, ForcedRelease.class),
+                                keepRecords)
+                        : List.of());
     }
 
     private static void writeReceipts(FieldWriter out, Snapshot snapshot) throws IOException {

@@ -15,9 +15,9 @@ import io.raftlock.protocol.RequestIds;
  * from the state and never affects how an entry is applied; the leader uses it to refuse new state.
  *
  * <p>Each size includes the entries in all indexes, assuming hash tables that have just grown. It
- * excludes users, quotas and {@link Ending}s, which only administrators add, {@link Receipts},
- * which have their own limit, and the spare capacity of hash tables and lists that have shrunk.
- * {@code FootprintTest} compares the estimate with the real objects.
+ * excludes users, quotas, {@link Ending}s and {@link ForcedRelease}s, which only administrators
+ * add, {@link Receipts}, which have their own limit, and the spare capacity of hash tables and
+ * lists that have shrunk. {@code FootprintTest} compares the estimate with the real objects.
  */
 final class Footprint {
     static final int RECALL_BYTES = 112;

@@ -9,31 +9,19 @@ import io.raftlock.protocol.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
- * Reports grants and ended holds to a {@link HoldObserver}, for the lock history. Nothing here is
- * replicated or affects an outcome. Owned by the state machine.
+ * Reports grants and ended holds to a {@link HoldObserver}, for the lock history. Nothing here
+ * affects an outcome. Owned by the state machine.
  */
 public final class HoldReports {
-    /**
-     * The maximum number of pending forced releases to track. Beyond this limit, the forced release
-     * of the oldest hold is forgotten.
-     */
-    private static final int MAX_FORCED_RELEASES = 1_024;
-
     private final Sessions sessions;
     private final Access access;
     private final Locks locks;
-    private final TreeMap<Grant, Operator> forcedReleases =
-            new TreeMap<>(
-                    Comparator.comparingLong(Grant::token)
-                            .thenComparing(Grant::claim, Claim.ORDER)
-                            .thenComparing(hold -> hold.claim().name()));
+    private final ForcedReleases forcedReleases;
 
     private HoldObserver observer = HoldObserver.NONE;
     private long position;
@@ -52,7 +40,13 @@ public final class HoldReports {
     /** Whether the current command closes a session whose client has given up its lease. */
     private boolean hasClientGivenUp;
 
-    HoldReports(Sessions sessions, Access access, Locks locks, long position) {
+    HoldReports(
+            Sessions sessions,
+            Access access,
+            Locks locks,
+            ForcedReleases forcedReleases,
+            long position) {
+        this.forcedReleases = forcedReleases;
         this.sessions = sessions;
         this.access = access;
         this.locks = locks;
@@ -142,19 +136,15 @@ public final class HoldReports {
      *     release
      */
     void recordForcedRelease(Grant hold, String reason, boolean isSooner) {
-        if (!isSooner && forcedReleases.containsKey(hold)) {
-            return;
-        }
-        forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
-        if (forcedReleases.size() > MAX_FORCED_RELEASES) {
-            forcedReleases.remove(forcedReleases.firstKey());
+        if (isSooner || !forcedReleases.contains(hold)) {
+            forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
         }
     }
 
     /** Reports the end of a hold. Must be called before the hold is removed from its session. */
     void ended(Grant hold, Outcome cause) {
         Claim claim = hold.claim();
-        Operator forcingOperator = forcedReleases.isEmpty() ? null : forcedReleases.remove(hold);
+        Operator forcingOperator = forcedReleases.remove(hold);
         if (isLatch(claim)) {
             return;
         }
@@ -186,7 +176,7 @@ public final class HoldReports {
     /** Whether an operator is ending the hold, by a forced release or with its session. */
     boolean isBeingReleased(Grant hold) {
         return hold.isReservation()
-                ? isRevokedKey(hold) || forcedReleases.containsKey(hold)
+                ? isRevokedKey(hold) || forcedReleases.contains(hold)
                 : isRecalledByForce(hold) || endingOf(hold) != null;
     }
 
@@ -205,7 +195,7 @@ public final class HoldReports {
     /**
      * Whether the hold is a Redis key that is being released by force. A forced release clears the
      * key's value. The missing value can still be detected after a snapshot is loaded, whereas
-     * {@link #forcedReleases} is not saved in snapshots.
+     * {@link #forcedReleases} is not saved in snapshots before format 10.
      */
     private static boolean isRevokedKey(Grant hold) {
         Handover handover = hold.handover();

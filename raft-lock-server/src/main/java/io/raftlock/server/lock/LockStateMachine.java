@@ -39,6 +39,7 @@ public final class LockStateMachine {
     private final Quotas quotas;
     private final Inventory inventory;
     private final HoldReports reports;
+    private final ForcedReleases forcedReleases;
     private final KeyReads keyReads;
     private final Tickets tickets;
     private final Claims claims;
@@ -81,7 +82,14 @@ public final class LockStateMachine {
         locks = new Locks(capacity, rules, clients, footprint);
         availability = new Availability(locks);
         access = new Access(snapshot.users());
-        reports = new HoldReports(sessions, access, locks, positionOf(snapshot.appliedIndex()));
+        forcedReleases = new ForcedReleases(snapshot.forcedReleases());
+        reports =
+                new HoldReports(
+                        sessions,
+                        access,
+                        locks,
+                        forcedReleases,
+                        positionOf(snapshot.appliedIndex()));
         recalls = new Recalls(sessions, locks, rules, reports, pendingDeadlines);
         quotas = new Quotas(snapshot.quotas(), sessions, locks);
         claims = new Claims(sessions, locks, recalls, budget, rules, epoch, reports);
@@ -236,7 +244,8 @@ public final class LockStateMachine {
                 setPassing.snapshot(List.copyOf(locks.deferred())),
                 keyLimits(),
                 lockCommands.keys().receipts().snapshot(),
-                rules.tracksLongestLease() ? epoch.longestLeaseMillis() : 0);
+                rules.tracksLongestLease() ? epoch.longestLeaseMillis() : 0,
+                rules.savesForcedReleases() ? forcedReleases.snapshot() : List.of());
     }
 
     /** Returns the read-only queries on Redis keys. */
@@ -624,6 +633,10 @@ public final class LockStateMachine {
         }
         if (!rules.tracksLongestLease() && raise.format() >= Snapshot.SAFE_DEFAULTS_FORMAT) {
             epoch.startRecordingLeases(snapshot());
+        }
+        if (!rules.savesForcedReleases() && raise.format() >= Snapshot.ENDINGS_FORMAT) {
+            // Members that have loaded a snapshot know fewer of them.
+            forcedReleases.clear();
         }
         rules.raise(raise.format());
         if (wasLegacy && !rules.isLegacy()) {

@@ -132,4 +132,9 @@ final class Rules {
     boolean protectsReservationsFromDeletion() {
         return isAtLeastFormat10();
     }
+
+    /** Whether {@link ForcedReleases} are replicated. Before format 10, a snapshot omits them. */
+    boolean savesForcedReleases() {
+        return isAtLeastFormat10();
+    }
 }

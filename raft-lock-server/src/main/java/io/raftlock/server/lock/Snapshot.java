@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
  * @param receipts the receipts of Redis commands, oldest first
  * @param longestLeaseMillis the longest session TTL, detached hold or minimum hold that the cluster
  *     has granted; 0 before format 9
+ * @param forcedReleases empty before format 10
  */
 public record Snapshot(
         long appliedIndex,
@@ -39,7 +40,8 @@ public record Snapshot(
         Deferred deferred,
         KeyLimits keyLimits,
         List<Receipt> receipts,
-        long longestLeaseMillis) {
+        long longestLeaseMillis,
+        List<ForcedRelease> forcedReleases) {
 
     /** The format that every version can read. */
     public static final int FIRST_FORMAT = 1;
@@ -105,7 +107,8 @@ public record Snapshot(
                 Deferred.NONE,
                 KeyLimits.NONE,
                 List.of(),
-                0);
+                0,
+                List.of());
     }
 
     /** Returns the state for a backup, whose reader must not be able to act as a live session. */
@@ -126,7 +129,8 @@ public record Snapshot(
                 deferred,
                 keyLimits,
                 receipts,
-                longestLeaseMillis);
+                longestLeaseMillis,
+                forcedReleases);
     }
 
     /** Returns an upper bound on all tokens granted up to this snapshot. */

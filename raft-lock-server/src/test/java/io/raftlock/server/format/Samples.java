@@ -396,7 +396,8 @@ final class Samples {
                         "x"),
                 KEY_LIMITS,
                 List.of(),
-                0);
+                0,
+                List.of());
     }
 
     private static LockRecord secondLock(int format, SessionId other) {
@@ -515,7 +516,8 @@ final class Samples {
                 Deferred.NONE,
                 KEY_LIMITS,
                 List.of(new Receipt(-5, 6, 13_500)),
-                0);
+                0,
+                List.of());
     }
 
     /** A user who requires a secret, an immediate recall, and the longest lease. */
@@ -550,7 +552,8 @@ final class Samples {
                 Deferred.NONE,
                 KEY_LIMITS,
                 List.of(),
-                600_000);
+                600_000,
+                List.of());
     }
 
     static Command withCounts() {

@@ -304,12 +304,26 @@ class SessionEndingsTest {
 
     @Test
     void theHistoryNamesTheOperatorIfTheSessionExpiresDuringAForcedRelease() {
-        recordHistory();
         force(UNTIL_HEARD);
+        log.restart();
+        recordHistory();
 
         expireHolder();
 
         assertHistoryNamesTheOperator();
+        assertThat(log.snapshot().forcedReleases()).isEmpty();
+    }
+
+    @Test
+    void membersAgreeOnAForcedReleaseFromBeforeTheFormatRose() {
+        begin(Snapshot.SAFE_DEFAULTS_FORMAT);
+        force(HOUR);
+        TestLog restarted = new TestLog(new LockStateMachine(log.snapshot()));
+
+        log.apply(new Command.RaiseFormat(Snapshot.ENDINGS_FORMAT));
+        restarted.apply(new Command.RaiseFormat(Snapshot.ENDINGS_FORMAT));
+
+        assertThat(restarted.snapshot()).isEqualTo(log.snapshot());
     }
 
     @Test
@@ -344,9 +358,10 @@ class SessionEndingsTest {
         long token = log.token(held);
         log.apply(holder.detach("x", token, HOUR, 7));
         assertThat(log.refusal(new Command.ForceDelete(X))).isEqualTo(ErrorCode.CHANGE_REFUSED);
-        recordHistory();
 
         log.apply(byOperator(new Command.ForceDelete(X, 20)));
+        log.restart();
+        recordHistory();
 
         assertThat(shown().isBeingReleased()).isTrue();
         assertThat(log.refusal(holder.takeUp("x", token, 7))).isEqualTo(ErrorCode.NOT_HOLDER);

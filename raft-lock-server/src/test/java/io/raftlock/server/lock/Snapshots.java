@@ -71,6 +71,7 @@ public final class Snapshots {
                 Deferred.NONE,
                 KeyLimits.NONE,
                 List.of(),
-                0);
+                0,
+                List.of());
     }
 }

@@ -10,6 +10,7 @@ import io.raftlock.protocol.LockRequest;
 import io.raftlock.protocol.SessionId;
 import io.raftlock.server.lock.Claim;
 import io.raftlock.server.lock.Command;
+import io.raftlock.server.lock.ForcedRelease;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Handover;
 import io.raftlock.server.lock.LockRecord;
@@ -276,6 +277,14 @@ final class ModelRecalls {
     }
 
     void compareWith(Snapshot state) {
+        for (ForcedRelease release : state.forcedReleases()) {
+            require(
+                    locks.get(release.name())
+                            .holdOf(release.session(), release.number())
+                            .isPresent(),
+                    "%s outlives its hold",
+                    release);
+        }
         for (SessionRecord session : state.sessions()) {
             Set<Recall> own = of(session.id());
             require(

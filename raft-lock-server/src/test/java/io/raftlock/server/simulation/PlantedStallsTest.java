@@ -54,7 +54,7 @@ class PlantedStallsTest {
                 "a grant",
                 "client/internal/session/SessionKeeper",
                 "keepAlives.catchUp(",
-                "keepAlives.send("),
+                "keepAlives.poll("),
         THE_REDIS_PORT_ASKS_FOR_ONE_PAGE(
                 Load.LOST_GRANTS,
                 "a grant",
