@@ -11,8 +11,6 @@ import io.raftlock.client.RefusalCode;
 import io.raftlock.harness.cluster.Distribution;
 
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The state that belongs to no session, and so outlives a restore too: users, a quota, a resized
@@ -22,7 +20,6 @@ import java.util.regex.Pattern;
  * @param detached one of the reservations
  */
 record DurableState(Credentials user, DetachedHold detached) {
-    private static final Pattern SECRET = Pattern.compile("\"secret\" *: *\"([^\"]+)\"");
     private static final Duration LONG = Duration.ofHours(2);
 
     static DurableState create(MixedCluster cluster, Distribution build) {
@@ -33,10 +30,7 @@ record DurableState(Credentials user, DetachedHold detached) {
         } else {
             cluster.command(build, "users", "add", "ops");
         }
-        Matcher secret = SECRET.matcher(cluster.command(build, "users", "add", "app", "--json"));
-        Expect.that(secret.find(), "\"users add\" prints a secret");
-        Credentials user = new Credentials("app", secret.group(1));
-        cluster.command(build, "users", "grant", "app", "acquire");
+        Credentials user = cluster.addUser(build, "app");
         cluster.command(build, "quotas", "set", "locks", "1", "--prefix", "limited/");
         // Never reached, but the load is counted against it.
         cluster.command(build, "quotas", "set", "locks", "100000", "--each-client");

@@ -1,6 +1,7 @@
 package io.raftlock.bench.upgrade;
 
 import io.raftlock.bench.load.LoadFailure;
+import io.raftlock.client.Credentials;
 import io.raftlock.client.RaftLockClient;
 import io.raftlock.harness.cluster.ClusterStatus;
 import io.raftlock.harness.cluster.Distribution;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Three nodes, each of which can run another build. Owned by one thread. */
 final class MixedCluster implements AutoCloseable {
@@ -33,6 +36,7 @@ final class MixedCluster implements AutoCloseable {
     private static final List<String> SETTINGS =
             List.of("snapshot:", "  interval: 10s", "  margin: 10");
 
+    private static final Pattern SECRET = Pattern.compile("\"secret\" *: *\"([^\"]+)\"");
     private static final String ADMIN_SECRET = "admin-secret: upgrade-check\n";
     static final Duration SESSION_TTL = Duration.ofSeconds(20);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
@@ -103,6 +107,14 @@ final class MixedCluster implements AutoCloseable {
         line.addAll(List.of(arguments));
         line.addAll(List.of("--config", specs.get(0).configFile().toString()));
         return Programs.check(Expect.BOUND, line, "");
+    }
+
+    /** Adds a user who may acquire all locks. */
+    Credentials addUser(Distribution build, String name) {
+        Matcher secret = SECRET.matcher(command(build, "users", "add", name, "--json"));
+        Expect.that(secret.find(), "\"users add\" prints a secret");
+        command(build, "users", "grant", name, "acquire");
+        return new Credentials(name, secret.group(1));
     }
 
     /** Releases the lock with this build's command and its default options. */

@@ -1,6 +1,7 @@
 package io.raftlock.bench.upgrade;
 
 import io.raftlock.client.AcquireOptions;
+import io.raftlock.client.Credentials;
 import io.raftlock.client.DistributedLatch;
 import io.raftlock.client.DistributedLock;
 import io.raftlock.client.DistributedReadWriteLock;
@@ -10,12 +11,15 @@ import io.raftlock.client.LockGrant;
 import io.raftlock.client.LockLostException;
 import io.raftlock.client.LossReason;
 import io.raftlock.client.RaftLockClient;
+import io.raftlock.harness.cluster.Distribution;
 import io.raftlock.harness.host.Await;
+import io.raftlock.harness.host.ProgramFailedException;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -61,7 +65,49 @@ final class Probes implements AutoCloseable {
                 "upgrade without its read hold " + upgradeWithoutItsReadHold(),
                 "minimum hold after a take-up " + minimumHoldAfterATakeUp(),
                 "mutex named like a latch that was only read " + nameOfALatchThatWasRead(),
-                "holder of a forced release without a grace period " + forcedReleaseByDefault());
+                "holder of a forced release without a grace period " + forcedReleaseByDefault(),
+                "reservation that is deleted without a grace period " + deletionByDefault(),
+                "busy holder whose user is removed " + holderOfARemovedUser());
+    }
+
+    /** Format 9 ends the reservation at once, and format 10 refuses that. */
+    private String deletionByDefault() {
+        String name = prefix + "deleted";
+        kept.add(first.lock(name).acquire().detach(LONG));
+        try {
+            cluster.command(Distribution.find(), "delete", name, "--force");
+        } catch (ProgramFailedException failed) {
+            Expect.that(
+                    String.valueOf(failed.getMessage()).contains("--grace"),
+                    "only --grace is missing");
+        }
+        compareDigests();
+        return first.details(name).isPresent() ? "stays" : "ends";
+    }
+
+    /** Format 9 ends the hold at once, and format 10 waits for its work. */
+    private String holderOfARemovedUser() {
+        String name = prefix + "removed";
+        Credentials user = cluster.addUser(Distribution.find(), name);
+        CompletableFuture<Void> isRunning = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        Callable<Void> work =
+                () -> {
+                    isRunning.complete(null);
+                    return mayEnd.join();
+                };
+        try (RaftLockClient client = cluster.client().credentials(user).build()) {
+            CompletableFuture<Void> job = Threads.start(() -> client.lock(name).call(work));
+            try {
+                Expect.completes(isRunning, "the user gets a lock");
+                cluster.command(Distribution.find(), "users", "remove", name);
+                compareDigests();
+                return first.details(name).isPresent() ? "keeps the lock" : "loses the lock";
+            } finally {
+                mayEnd.complete(null);
+                Expect.completes(job.handle((_, _) -> true), "the job ends");
+            }
+        }
     }
 
     /** Format 8 refuses the command that waits for the holder, and format 9 applies it. */

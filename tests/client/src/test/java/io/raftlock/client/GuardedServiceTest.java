@@ -159,7 +159,14 @@ class GuardedServiceTest extends SimulatedClient {
         cluster.answers(
                 Request.Describe.class,
                 new Response.LockHeld(
-                        value, session(), new ClientMetadata("", "", 1), "", 1, value, true));
+                        value,
+                        session(),
+                        new ClientMetadata("", "", 1),
+                        "",
+                        1,
+                        value,
+                        true,
+                        /* isBeingReleased= */ false));
         assertUnverified(token, "not sure of its holder", "send the request again");
         assertUnverified(new FencingToken(value + 1), "not sure of its holder");
 
