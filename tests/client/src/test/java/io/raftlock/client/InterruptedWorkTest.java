@@ -155,7 +155,7 @@ class InterruptedWorkTest extends ThreadedClient {
 
         client.close();
 
-        assertThat(onLoop(() -> server.isHeld("k"))).isFalse();
+        assertThat(server.isHeld("k")).isFalse();
     }
 
     @Test
