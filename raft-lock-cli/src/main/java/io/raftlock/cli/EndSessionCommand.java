@@ -19,7 +19,7 @@ import java.time.Duration;
 @Command(
         name = "end-session",
         description = {
-            "Ends a session, and waits until its locks have passed on.",
+            "Ends a session, and waits for that.",
             "The client is told to stop at once. Its locks pass on when it confirms that it has, or when its lease has ended."
         },
         footer = {
@@ -90,12 +90,13 @@ final class EndSessionCommand extends LeaderCommand {
         }
 
         Duration ttl = Duration.ofMillis(ending.ttlMillis());
-        Duration longest = grace == null || ttl.compareTo(grace) < 0 ? ttl : grace;
         output.warn(
-                "its locks pass on when its client confirms that it has stopped, or in %s"
+                "the session ends when its client confirms that it has stopped, or else when %s"
                         .formatted(
-                                LockText.duration(
-                                        longest.toMillis() + ProtocolLimits.FORCED_STOP_MILLIS)));
+                                grace == null || ttl.compareTo(grace) < 0
+                                        ? "its lease has ended (the TTL is %s)"
+                                                .formatted(LockText.duration(ttl.toMillis()))
+                                        : "the grace period is over"));
 
         Duration limit = wait == null ? ttl.plus(DEFAULT_EXTRA_WAIT) : wait;
         ProgressLines progress = new ProgressLines(output.err(), Duration.ofSeconds(5));

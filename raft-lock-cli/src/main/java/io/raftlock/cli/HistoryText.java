@@ -77,7 +77,7 @@ record HistoryText(HistoryQuery query, TimeText times) {
                 time(hold, hold.beganMillis()),
                 time(hold, hold.endedMillis()),
                 hold.beganMillis() == 0 ? LockText.NONE : duration(endMillis - hold.beganMillis()),
-                (hold.outcome().isLoss() ? "LOST, " : "") + hold.outcome().text(),
+                (hold.outcome().isLoss() ? "LOST, " : "") + hold.outcomeText(),
                 holder(hold)
                         + (hold.forcedBy().isEmpty() && hold.reason().isEmpty()
                                 ? ""

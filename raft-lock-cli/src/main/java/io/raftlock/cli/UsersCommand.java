@@ -108,8 +108,12 @@ final class UsersCommand {
                     new Request.ChangeUser(
                             cluster.adminSecret(), change, GracePeriods.millis(grace));
             try (LeaderCalls calls = cluster.openLeaderCalls()) {
-                GracePeriods.checkWaitsForClients(calls, grace, output);
+                boolean waitsForClients = GracePeriods.checkWaitsForClients(calls, grace, output);
                 calls.ask(request, Response.Done.class);
+                if (waitsForClients && grace == null) {
+                    output.warn(
+                            "any locks of the user pass on when its clients have stopped or their leases have ended: see \"raft-lock sessions\", or repeat this with --grace");
+                }
             }
         }
 

@@ -1,5 +1,7 @@
 package io.raftlock.client;
 
+import io.raftlock.client.internal.base.Revocable;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -83,21 +85,24 @@ final class AsyncTask<T extends @Nullable Object> {
     }
 
     private void run(LockGrant grant) {
+        // A stage cannot be interrupted, but an operator's command waits for it.
+        Runnable endWork =
+                grant instanceof Revocable revocable ? revocable.beginWork(() -> {}) : () -> {};
         try {
             CompletionStage<T> stage =
                     Objects.requireNonNull(
                             body.apply(grant),
                             "the task returned null instead of a CompletionStage");
-            stage.whenComplete(
-                    (value, thrown) -> releaseAndComplete(grant, value, causeOf(thrown)));
+            stage.whenComplete((value, thrown) -> finish(grant, endWork, value, causeOf(thrown)));
         } catch (Throwable thrown) {
             // Catch errors too: the lock must be released however the task ends.
-            releaseAndComplete(grant, null, thrown);
+            finish(grant, endWork, null, thrown);
         }
     }
 
-    private void releaseAndComplete(
-            LockGrant grant, @Nullable T value, @Nullable Throwable thrown) {
+    private void finish(
+            LockGrant grant, Runnable endWork, @Nullable T value, @Nullable Throwable thrown) {
+        endWork.run();
         grant.releaseAsync()
                 .whenComplete(
                         (released, releaseFailure) ->

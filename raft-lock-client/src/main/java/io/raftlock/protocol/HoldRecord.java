@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param user the holder's user name; empty without authentication
  * @param isEstimated whether the epoch times are estimates, because the responding node never
  *     learned the wall-clock time of the node that was then the leader
- * @param forcedBy the user who forced the release, or empty
+ * @param forcedBy the user who forced the release, or is forcing that of a current hold, or empty
  * @param reason the reason given for the forced release, or empty
  */
 public record HoldRecord(
@@ -36,6 +36,11 @@ public record HoldRecord(
 
     public static final Comparator<HoldRecord> NEWEST_FIRST =
             Comparator.comparing(HoldRecord::id).thenComparingLong(HoldRecord::token).reversed();
+
+    /** Returns the outcome in words. */
+    public String outcomeText() {
+        return outcome == Outcome.HELD && !forcedBy.isEmpty() ? "being released" : outcome.text();
+    }
 
     /**
      * Identifies a record, and is the same on all nodes.

@@ -59,7 +59,7 @@ public final class HistoryJson {
                 .put("lost", hold.outcome().isLoss())
                 .put("forcedBy", emptyToNull(hold.forcedBy()))
                 .put("reason", emptyToNull(hold.reason()))
-                .put("message", hold.outcome().text());
+                .put("message", hold.outcomeText());
     }
 
     /** Describes a gap in the history, with times in the given format. */

@@ -41,7 +41,7 @@ record HolderCheck(RaftLockClient client, LockName name, FencingToken token) {
         if (oldest.isCached()) {
             throw unverified(
                     "the lock is cached, and only its client knows which token is in use",
-                    "acquire it without cacheFor and localHandOff");
+                    "acquire it without cacheFor and localHandOff, once its client has given it back");
         }
         // A detached hold has the first of its tokens, and no longer shows whether it was cached.
         if (oldest.session().value() == 0 && !oldest.metadata().equals(REDIS_KEY)) {

@@ -1,5 +1,6 @@
 package io.raftlock.server.api;
 
+import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
 
@@ -58,7 +59,17 @@ final class Cancellation {
                         keptAlive ->
                                 candidateNumbers.stream()
                                         .filter(each -> isLive(each, keptAlive))
-                                        .toList());
+                                        .toList())
+                .exceptionally(this::allIfSessionIsEnding);
+    }
+
+    /** An ending session gets no keep-alive, but may cancel. An ended one is refused then too. */
+    private List<RequestNumber> allIfSessionIsEnding(Throwable failure) {
+        ApiError error = ApiError.of(failure);
+        if (!error.is(ErrorCode.SESSION_EXPIRED)) {
+            throw error;
+        }
+        return candidateNumbers;
     }
 
     /**

@@ -71,7 +71,7 @@ public final class LossLog {
 
     /** Returns why a hold ended, with the operator's name and reason in quotes. */
     public static String cause(HoldRecord hold) {
-        return hold.outcome().text()
+        return hold.outcomeText()
                 + (hold.forcedBy().isEmpty() ? "" : " by " + quoted(hold.forcedBy()))
                 + (hold.reason().isEmpty() ? "" : ": " + quoted(hold.reason()));
     }

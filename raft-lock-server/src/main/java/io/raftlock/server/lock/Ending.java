@@ -6,6 +6,7 @@ import io.raftlock.protocol.ErrorCode;
  * The mark of a session that an operator is ending; see {@link SessionEndings}.
  *
  * @param userName the session's user, who may no longer exist
+ * @param operator who has set the earliest end
  * @param noticeIndex the log index of the mark while the lease's {@linkplain PendingDeadlines
  *     deadline is pending}, and 0 afterwards
  * @param deadlineMillis the cluster time at which the session ends, or 0 if none is set yet
@@ -23,6 +24,13 @@ public record Ending(String userName, Operator operator, long noticeIndex, long 
         return deadlineMillis != 0 && deadlineMillis <= latestMillis
                 ? this
                 : new Ending(userName, operator, noticeIndex, latestMillis);
+    }
+
+    /** Like {@link #endingBy(long)}, and names the operator if that brings the end forward. */
+    Ending endingBy(long latestMillis, Operator next) {
+        return endingBy(latestMillis).equals(this)
+                ? this
+                : new Ending(userName, next.orReasonOf(operator), noticeIndex, latestMillis);
     }
 
     Ending withoutPendingDeadline() {

@@ -28,16 +28,18 @@ final class ForcedReleases {
     }
 
     void put(Grant hold, Operator operator) {
-        operators.put(key(hold), operator);
+        operators.merge(key(hold), operator, (earlier, later) -> later.orReasonOf(earlier));
     }
 
-    boolean contains(Grant hold) {
-        return !operators.isEmpty() && operators.containsKey(key(hold));
+    /** Returns who is releasing the hold by force, or null. */
+    @Nullable Operator find(Grant hold) {
+        return operators.isEmpty() ? null : operators.get(key(hold));
     }
 
-    /** Forgets a hold that has ended, and returns who has released it by force, or null. */
-    @Nullable Operator remove(Grant hold) {
-        return operators.isEmpty() ? null : operators.remove(key(hold));
+    void remove(Grant hold) {
+        if (!operators.isEmpty()) {
+            operators.remove(key(hold));
+        }
     }
 
     void clear() {

@@ -72,7 +72,14 @@ public final class HoldReports {
         return lock == null || lock.kind() == LockMode.Kind.LATCH
                 ? List.of()
                 : lock.grants(maxCount).stream()
-                        .map(hold -> record(HoldRecord.Id.OPEN, name, hold, Outcome.HELD, null))
+                        .map(
+                                hold ->
+                                        record(
+                                                HoldRecord.Id.OPEN,
+                                                name,
+                                                hold,
+                                                Outcome.HELD,
+                                                releaser(hold)))
                         .toList();
     }
 
@@ -136,7 +143,7 @@ public final class HoldReports {
      *     release
      */
     void recordForcedRelease(Grant hold, String reason, boolean isSooner) {
-        if (isSooner || !forcedReleases.contains(hold)) {
+        if (isSooner || forcedReleases.find(hold) == null) {
             forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
         }
     }
@@ -144,15 +151,12 @@ public final class HoldReports {
     /** Reports the end of a hold. Must be called before the hold is removed from its session. */
     void ended(Grant hold, Outcome cause) {
         Claim claim = hold.claim();
-        Operator forcingOperator = forcedReleases.remove(hold);
+        Operator releaser = releaser(hold);
+        forcedReleases.remove(hold);
         if (isLatch(claim)) {
             return;
         }
-        Operator endedBy = operator == null ? forcingOperator : operator;
-        Ending ending = endingOf(hold);
-        if (endedBy == null && ending != null) {
-            endedBy = ending.operator();
-        }
+        Operator endedBy = operator == null ? releaser : operator.orReasonOf(releaser);
         Outcome outcome = outcome(hold, cause, endedBy != null);
         for (LockName name : claim.names()) {
             HoldRecord.Id id = new HoldRecord.Id(entryPosition, ordinal++);
@@ -176,8 +180,27 @@ public final class HoldReports {
     /** Whether an operator is ending the hold, by a forced release or with its session. */
     boolean isBeingReleased(Grant hold) {
         return hold.isReservation()
-                ? isRevokedKey(hold) || forcedReleases.contains(hold)
+                ? isRevokedKey(hold) || forcedReleases.find(hold) != null
                 : isRecalledByForce(hold) || endingOf(hold) != null;
+    }
+
+    /** Returns the operator whose command ends the hold soonest, or null if there is none. */
+    private @Nullable Operator releaser(Grant hold) {
+        Operator forcing = forcedReleases.find(hold);
+        Ending ending = endingOf(hold);
+        if (ending == null || forcing == null) {
+            return ending == null ? forcing : ending.operator();
+        }
+
+        Claim claim = hold.claim();
+        Recall recall = sessions.get(claim.session()).recalls().forcedRecall(claim.number());
+        boolean isReleasedFirst =
+                recall != null
+                        && (ending.deadlineMillis() == 0
+                                || recall.deadlineMillis() <= ending.deadlineMillis());
+        return isReleasedFirst
+                ? forcing.orReasonOf(ending.operator())
+                : ending.operator().orReasonOf(forcing);
     }
 
     private @Nullable Ending endingOf(Grant hold) {

@@ -87,7 +87,27 @@ final class SessionEndings {
                 sessionCommands.end(position, userSessions, EndReason.SESSION_CLOSED);
             }
         }
-        return outcome;
+
+        boolean mayHasten =
+                command.graceMillis() != Request.ForceRelease.UNTIL_HEARD
+                        && (oldUser == null
+                                ? change instanceof UserChange.Remove
+                                : access.find(oldUser.id()) == null);
+        return mayHasten && hasten(position, command, operator) ? new Outcome.Done() : outcome;
+    }
+
+    /**
+     * Applies the grace period to the sessions that an earlier command for a user of this name has
+     * marked. Returns whether there are any.
+     */
+    private boolean hasten(LogPosition position, Command.ChangeUser command, Operator operator) {
+        String name = command.change().name();
+        List<Session> ending =
+                sessions.endings()
+                        .filter(session -> session.userName(access).equals(name))
+                        .toList();
+        mark(position, ending, name, command.graceMillis(), operator);
+        return !ending.isEmpty();
     }
 
     /** Marks the sessions as ending, and ends those that nobody can be relying on. */
@@ -117,7 +137,7 @@ final class SessionEndings {
                     session,
                     graceMillis == Request.ForceRelease.UNTIL_HEARD
                             ? ending
-                            : ending.endingBy(deadlineAfter(graceMillis)));
+                            : ending.endingBy(deadlineAfter(graceMillis), operator));
         }
         sessionCommands.end(position, idle, EndReason.SESSION_CLOSED);
     }

@@ -35,12 +35,13 @@ final class Sessions {
     /** Only tells the leader where to discard answers, so nodes need not agree on it. */
     private final Set<Session> withOldAnswers = new LinkedHashSet<>();
 
+    private final TreeSet<Session> endings = new TreeSet<>(Comparator.comparing(Session::id));
+
     /** The ending sessions that have a deadline. */
     private final TreeSet<Session> byEndMillis =
             new TreeSet<>(Comparator.comparingLong(Session::endMillis).thenComparing(Session::id));
 
     private int checkpointCount;
-    private int endingCount;
 
     Sessions(ClientUsage clients, Footprint footprint) {
         this.clients = clients;
@@ -208,19 +209,26 @@ final class Sessions {
     }
 
     private void indexEnding(Session session) {
-        endingCount += session.isEnding() ? 1 : 0;
+        if (session.isEnding()) {
+            endings.add(session);
+        }
         if (session.endMillis() != 0) {
             byEndMillis.add(session);
         }
     }
 
     private void unindexEnding(Session session) {
-        endingCount -= session.isEnding() ? 1 : 0;
+        endings.remove(session);
         byEndMillis.remove(session);
     }
 
     boolean hasEndings() {
-        return endingCount > 0;
+        return !endings.isEmpty();
+    }
+
+    /** Returns the ending sessions, oldest first. */
+    Stream<Session> endings() {
+        return endings.stream();
     }
 
     boolean hasOverdueEnding(long clockMillis) {

@@ -48,6 +48,7 @@
  *
  * <ul>
  *   <li>{@link SessionCommands} opens, checkpoints and ends them.
+ *   <li>{@link SessionEndings} ends them for an operator, once their clients have stopped.
  *   <li>{@link Sessions}, {@link Session} and {@link HoldsByOwner} keep their state.
  *   <li>{@link AnsweredRequests} deduplicates retries.
  * </ul>

@@ -57,6 +57,11 @@ final class AdministrativeRequests {
      */
     private static final long MAX_UNTOLD_MILLIS = ProtocolLimits.FORCED_STOP_MILLIS / 2;
 
+    private static final Response NO_GRACE_PERIODS =
+            new Response.Refused(
+                    ErrorCode.CHANGE_REFUSED,
+                    "before log format 10, this can only take effect at once: pass --grace 0s (graceMillis over HTTP), or finish the upgrade first");
+
     private final Administration administration;
     private final Permissions permissions;
     private final ReplicatedLog log;
@@ -427,6 +432,11 @@ final class AdministrativeRequests {
         private boolean checkCanPropose(Command command) {
             Response refusal =
                     log.isLeading() ? format.refusalIfUnsupported(command) : answers.notLeader();
+            if (refusal instanceof Response.Refused refused
+                    && refused.code() == ErrorCode.UNSUPPORTED_VERSION
+                    && command.requiredFormat() == Snapshot.ENDINGS_FORMAT) {
+                refusal = NO_GRACE_PERIODS;
+            }
             if (refusal != null) {
                 answer(refusal);
             }

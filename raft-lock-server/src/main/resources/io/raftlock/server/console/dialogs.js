@@ -106,7 +106,11 @@ function release({ name, token, sessionId, who, isNotified }) {
 function endSession({ id, who }) {
     const texts = {
         question: `End session ${id}?`,
-        consequence: [foreign(who), ' is told to stop at once. Its locks pass on when it has, or after the time below.'],
+        consequence: [
+            foreign(who),
+            ' is told to stop at once. Its locks pass on when it has, or after the time below. ',
+            'If it keeps working anyway, only fencing tokens protect the data.',
+        ],
         verb: 'End session',
         graceLabel: 'Time to wait for the client',
     };

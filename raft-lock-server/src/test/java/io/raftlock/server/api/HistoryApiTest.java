@@ -107,6 +107,23 @@ class HistoryApiTest {
     }
 
     @Test
+    void anEndingSessionCanCancelAGrant() throws IOException {
+        Http erin = holding("erin");
+        String session = erin.open();
+        erin.acquire(session, 1, "erin/b").ok();
+        String id = admin().get("lock", "name", "erin/b").text("/holders/0/session");
+        admin().post("end-session", "id", id, "reason", "hangs").ok();
+        assertThat(erin.get("history", "name", "erin/b").text("/holds/0/message"))
+                .isEqualTo("being released");
+
+        erin.post("cancel", "session", session, "name", "erin/b", "requestId", 2, "acquireId", 1)
+                .ok();
+
+        assertThat(erin.get("history", "name", "erin/b").text("/holds/0/outcome"))
+                .isEqualTo("forced");
+    }
+
+    @Test
     void aWaitCountsWhileItLasts() throws IOException {
         Http dave = holding("dave");
         dave.acquire(dave.open(), 1, "dave/a", "waitMillis", 1, "keepPlace", true);

@@ -13,6 +13,7 @@ import io.raftlock.protocol.ExtraTerms;
 import io.raftlock.protocol.HoldRecord;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.LockParty;
+import io.raftlock.protocol.Login;
 import io.raftlock.protocol.Quota;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Right;
@@ -21,6 +22,7 @@ import io.raftlock.protocol.UserChange;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
@@ -86,7 +88,9 @@ class SessionEndingsTest {
                             new Command.ChangeUser(new UserChange.Remove("billing"), graceMillis);
                     case RENEW_SECRET ->
                             new Command.ChangeUser(
-                                    new UserChange.Renew("billing", "b".repeat(64)), graceMillis);
+                                    new UserChange.Renew(
+                                            "billing", Login.hash("secret " + graceMillis)),
+                                    graceMillis);
                 };
         assertThat(log.apply(byOperator(command))).isNotInstanceOf(Outcome.Refused.class);
     }
@@ -197,6 +201,58 @@ class SessionEndingsTest {
         startDeadlines();
 
         assertPassesOnAfter(20 + FORCED_STOP_MILLIS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void repeatingTheCommandWithAGracePeriodCutsTheWaitShort(Way way) {
+        end(way, UNTIL_HEARD);
+        startDeadlines();
+
+        end(way, 20);
+
+        assertPassesOnAfter(20 + FORCED_STOP_MILLIS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "session, -1, release, -1, ops",
+        "release, -1, session, -1, ops",
+        "session, -1, session, 3600000, ops",
+        "release, -1, release, 0, admin",
+        "session, -1, session, 0, admin",
+        "session, -1, release, 0, admin",
+        "release, 3600000, session, -1, admin"
+    })
+    void theHistoryNamesWhoeverSetTheEarliestEndAndKeepsTheOnlyReason(
+            String first,
+            long firstGraceMillis,
+            String second,
+            long secondGraceMillis,
+            String named) {
+        recordHistory();
+        operate("ops", "hung", first, firstGraceMillis);
+        pass(1_000);
+        operate("admin", "", second, secondGraceMillis);
+
+        assertThat(log.machine().reports().holdsOf(X, 1))
+                .extracting(HoldRecord::outcomeText, HoldRecord::forcedBy)
+                .containsExactly(tuple("being released", named));
+        expireHolder();
+        assertThat(history)
+                .extracting(HoldRecord::forcedBy, HoldRecord::reason)
+                .containsExactly(tuple(named, "hung"));
+    }
+
+    private void operate(String operator, String reason, String what, long graceMillis) {
+        log.apply(
+                new Command.Attributed(
+                        operator,
+                        reason,
+                        what.equals("session")
+                                ? new Command.EndSession(holder.id(), graceMillis)
+                                : new Command.ForceRelease(X, 0, graceMillis, reason)));
+        log.machine().startingDeadlines().ifPresent(log::apply);
     }
 
     @ParameterizedTest

@@ -132,10 +132,10 @@ class EndingSessionsTest {
     @Test
     void format9RefusesAGracePeriodThatItCannotKeep() {
         begin(Snapshot.SAFE_DEFAULTS_FORMAT);
-        assertThat(code(endSession(5_000))).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(code(endSession(5_000))).isEqualTo(ErrorCode.CHANGE_REFUSED);
         reserve();
         assertThat(code(operate(new Request.ForceDelete(ADMIN_SECRET, List.of(A), "", 5_000))))
-                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+                .isEqualTo(ErrorCode.CHANGE_REFUSED);
 
         assertThat(operate(new Request.ForceDelete(ADMIN_SECRET, List.of(A), "", 0)))
                 .isEqualTo(new Response.Deleted(1));

@@ -418,8 +418,18 @@ final class Model {
             users.putIfAbsent(name, name.equals(User.ANYONE.name()) ? 0 : epochBase + at);
             return new Outcome.Done();
         }
+        boolean isAnyone = name.equals(User.ANYONE.name());
+        Predicate<Known> isHastened =
+                known ->
+                        command.graceMillis() >= 0
+                                && known.markIndex != 0
+                                && (known.open.user() == 0) == isAnyone;
         if (!users.containsKey(name)) {
-            return new Outcome.Refused(ErrorCode.CHANGE_REFUSED);
+            List<SessionId> ending = openSessions(isHastened);
+            mark(at, ending, command.graceMillis());
+            return ending.isEmpty()
+                    ? new Outcome.Refused(ErrorCode.CHANGE_REFUSED)
+                    : new Outcome.Done();
         }
 
         long former =
@@ -433,6 +443,7 @@ final class Model {
             end(at, own, EndReason.SESSION_CLOSED);
         } else {
             mark(at, own, command.graceMillis());
+            mark(at, openSessions(isHastened), command.graceMillis());
         }
         return new Outcome.Done();
     }

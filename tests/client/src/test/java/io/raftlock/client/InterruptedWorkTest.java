@@ -147,6 +147,34 @@ class InterruptedWorkTest extends ThreadedClient {
         awaitOnLoop(() -> !server.isHeld("k"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLockPassesOnWhenTheStageOfAnAsyncTaskHasCompleted(boolean endsSession)
+            throws Exception {
+        CompletableFuture<LockGrant> granted = new CompletableFuture<>();
+        CompletableFuture<Void> stage = new CompletableFuture<>();
+        CompletableFuture<Void> result =
+                lock.runAsync(
+                        grant -> {
+                            granted.complete(grant);
+                            return stage;
+                        });
+        LockGrant grant = granted.get(1, TimeUnit.MINUTES);
+
+        if (endsSession) {
+            endSession();
+        } else {
+            force("k", AT_ONCE);
+        }
+        grant.lost().toCompletableFuture().get(1, TimeUnit.MINUTES);
+        letPass(ProtocolLimits.FORCED_STOP_MILLIS + 200);
+        assertThat(onLoop(() -> server.isHeld("k"))).as("held while the stage runs").isTrue();
+        stage.complete(null);
+
+        assertThat(result).failsWithin(BOUND);
+        awaitOnLoop(() -> !server.isHeld("k"));
+    }
+
     @Test
     void aClientThatClosesRightAfterTheLossStillClosesItsEndingSession() throws Exception {
         LockGrant grant = lock.acquire();
