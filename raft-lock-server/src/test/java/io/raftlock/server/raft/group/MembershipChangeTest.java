@@ -151,6 +151,9 @@ class MembershipChangeTest {
             MembershipChange replace = new MembershipChange.Replace("n3", addresses(group, "n3"));
             TestGroup.await(
                     () -> change(group, replace) instanceof Response.ChangeAccepted, "accepted");
+            // A member that has not applied the change would still turn an empty n3 away.
+            TestGroup.await(() -> voters(group).size() == 2, "the old n3 is removed");
+            group.awaitEqualStates();
             RaftGroup old = group.node("n3", Formats.NEWEST - 1);
             try (LogLines log = new LogLines(MembershipChanger.class)) {
                 startEmpty(group, "n3", old);
