@@ -33,7 +33,7 @@ bootstrap: true
 
 # Keeps the log at this format until "raft-lock finalize-upgrade", so that an upgrade can be rolled
 # back. Not set by default.
-# hold-format: 8
+# hold-format: 9
 
 # All nodes, with the addresses at which other nodes and clients reach them. The same on every node.
 # This list only bootstraps the cluster: use "raft-lock members" to change a running one.

@@ -5,7 +5,6 @@ import static io.raftlock.server.net.AuditText.because;
 import io.raftlock.protocol.ErrorCode;
 import io.raftlock.protocol.LockName;
 import io.raftlock.protocol.ProtocolLimits;
-import io.raftlock.protocol.QuotaUsage;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.RequestFrame;
 import io.raftlock.protocol.Response;
@@ -16,17 +15,12 @@ import io.raftlock.server.lock.Command;
 import io.raftlock.server.lock.Grant;
 import io.raftlock.server.lock.Outcome;
 import io.raftlock.server.lock.Snapshot;
-import io.raftlock.server.lock.User;
 import io.raftlock.server.log.ReplicatedLog;
 import io.raftlock.server.log.Verdict;
 import io.raftlock.server.session.NodeClock;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,20 +30,6 @@ import java.util.function.Supplier;
  * lock by force. For use by any thread.
  */
 final class AdministrativeRequests {
-    /** The maximum number of users in a response, which must fit in one frame. */
-    private static final int MAX_USERS_PER_PAGE = 500;
-
-    private static final int MAX_USER_PAGE_BYTES = 60_000;
-
-    /** The size counted for each user and each right, in addition to its name or prefix. */
-    private static final int ITEM_OVERHEAD_BYTES = 5;
-
-    /**
-     * The maximum number of quotas in a response. This many fit in one frame even with the longest
-     * names.
-     */
-    private static final int MAX_QUOTAS_PER_PAGE = 50;
-
     /**
      * Until a forced release is applied, keep-alives renew the holder's lease without telling it,
      * and in log format 9 the release sets the deadline itself. At most this much of that time
@@ -67,7 +47,7 @@ final class AdministrativeRequests {
     private final ReplicatedLog log;
     private final NodeClock clock;
     private final CommonFormat format;
-    private final ClientQuotas quotas;
+    private final AdministrativePages pages;
     private final Answers answers;
     private final EarlyGrants earlyGrants;
 
@@ -80,7 +60,7 @@ final class AdministrativeRequests {
             ClientQuotas quotas,
             Answers answers,
             EarlyGrants earlyGrants) {
-        this.quotas = quotas;
+        pages = new AdministrativePages(log, quotas);
         this.administration = administration;
         this.permissions = permissions;
         this.log = log;
@@ -337,11 +317,11 @@ final class AdministrativeRequests {
         }
 
         void listUsers(Request.ListUsers listRequest) {
-            answer(log.isLeading() ? userPage(listRequest.after()) : answers.notLeader());
+            answer(log.isLeading() ? pages.users(listRequest.after()) : answers.notLeader());
         }
 
         void listQuotas(Request.ListQuotas listRequest) {
-            answer(log.isLeading() ? quotaPage(listRequest.skip()) : answers.notLeader());
+            answer(log.isLeading() ? pages.quotas(listRequest.skip()) : answers.notLeader());
         }
 
         void endSession(Request.EndSession end) {
@@ -450,55 +430,5 @@ final class AdministrativeRequests {
         private void audit(String action) {
             permissions.audit().done(actor, connection.caller(), action);
         }
-    }
-
-    private Response quotaPage(int skip) {
-        List<QuotaUsage> replicatedUsage =
-                log.read(
-                        state ->
-                                state.quotas().table().all().stream()
-                                        .skip(Math.max(0, skip))
-                                        .limit(MAX_QUOTAS_PER_PAGE)
-                                        .map(
-                                                quota ->
-                                                        new QuotaUsage(
-                                                                quota, state.quotas().used(quota)))
-                                        .toList());
-        // Add the usage that only the leader counts: connections and in-flight requests.
-        return new Response.Quotas(
-                replicatedUsage.stream()
-                        .map(
-                                each ->
-                                        new QuotaUsage(
-                                                each.quota(),
-                                                each.used() + quotas.used(each.quota())))
-                        .toList());
-    }
-
-    /** Returns the users whose names follow {@code cursor}, as many as fit in one response. */
-    private Response userPage(String cursor) {
-        Set<String> secretOnly = new HashSet<>();
-        List<Response.User> users = new ArrayList<>();
-        int bytes = 0;
-        for (User user : log.read(state -> state.access().after(cursor, MAX_USERS_PER_PAGE))) {
-            bytes += size(user);
-            if (bytes > MAX_USER_PAGE_BYTES) {
-                break;
-            }
-            users.add(Answers.user(user));
-            if (user.requiresSecret()) {
-                secretOnly.add(user.name());
-            }
-        }
-        Response.Users page = new Response.Users(users);
-        return secretOnly.isEmpty() ? page : new Response.MarkedUsers(page, secretOnly);
-    }
-
-    private static int size(User user) {
-        int size = ITEM_OVERHEAD_BYTES + user.name().getBytes(StandardCharsets.UTF_8).length;
-        for (Right right : user.rights()) {
-            size += ITEM_OVERHEAD_BYTES + right.prefix().getBytes(StandardCharsets.UTF_8).length;
-        }
-        return size;
     }
 }
