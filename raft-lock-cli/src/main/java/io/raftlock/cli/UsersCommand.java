@@ -112,7 +112,7 @@ final class UsersCommand {
                 calls.ask(request, Response.Done.class);
                 if (waitsForClients && grace == null) {
                     output.warn(
-                            "any locks of the user pass on when its clients have stopped or their leases have ended: see \"raft-lock sessions\", or repeat this with --grace");
+                            "any locks of the user pass on when its clients have stopped or their leases have ended: \"raft-lock sessions\" lists them as ending");
                 }
             }
         }

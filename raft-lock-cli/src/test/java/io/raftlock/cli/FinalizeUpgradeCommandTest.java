@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlock.harness.cluster.ScriptedNode;
 import io.raftlock.protocol.Request;
 import io.raftlock.protocol.Response;
+import io.raftlock.server.format.Formats;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,15 +26,16 @@ class FinalizeUpgradeCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "9, UP, 0, the upgrade is final",
-        "9, DOWN, 0, the upgrade is final",
-        "8, UP, 2, the leader runs an older release than n2",
-        "8, DOWN, 2, n2 does not answer",
-        "8, NO_MEMBER, 0, the log has format 8"
+        "0, UP, 0, the upgrade is final",
+        "0, DOWN, 0, the upgrade is final",
+        "1, UP, 2, the leader runs an older release than n2",
+        "1, DOWN, 2, n2 does not answer",
+        "1, NO_MEMBER, 0, the log has format " + (Formats.NEWEST - 1)
     })
     void anOldLeaderCannotFinalize(
-            int leaderFormat, Other other, int exitCode, String message, @TempDir Path folder)
+            int formatsBehind, Other other, int exitCode, String message, @TempDir Path folder)
             throws IOException {
+        int leaderFormat = Formats.NEWEST - formatsBehind;
         try (ScriptedNode leader =
                         new ScriptedNode(
                                 request ->
@@ -44,7 +46,11 @@ class FinalizeUpgradeCommandTest {
                                         Optional.of(
                                                 request instanceof Request.FinalizeUpgrade
                                                         ? new Response.NotLeader(leader.address())
-                                                        : respond(request, "n2", 9, other)))) {
+                                                        : respond(
+                                                                request,
+                                                                "n2",
+                                                                Formats.NEWEST,
+                                                                other)))) {
             Path config =
                     Files.writeString(
                             folder.resolve("node.yaml"),

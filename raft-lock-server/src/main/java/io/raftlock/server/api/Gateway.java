@@ -187,6 +187,8 @@ final class Gateway {
 
         @Override
         protected void refused(Response.Refused refusal, boolean isOfOpening) {
+            // First, because a failed call may send another, which must attach again.
+            session = null;
             for (LeaderCall call : calls()) {
                 // A session can be closed although it cannot be attached.
                 if (call instanceof Exchange exchange && (!isOfOpening || exchange.needsSession)) {
@@ -197,7 +199,6 @@ final class Gateway {
                                     : ApiError.of(refusal));
                 }
             }
-            session = null;
         }
 
         @Override

@@ -33,6 +33,11 @@ public record Ending(String userName, Operator operator, long noticeIndex, long 
                 : new Ending(userName, next.orReasonOf(operator), noticeIndex, latestMillis);
     }
 
+    /** Returns a copy with the other operator's reason, if this one has none. */
+    Ending orReasonOf(Operator other) {
+        return new Ending(userName, operator.orReasonOf(other), noticeIndex, deadlineMillis);
+    }
+
     Ending withoutPendingDeadline() {
         return new Ending(userName, operator, 0, deadlineMillis);
     }

@@ -27,8 +27,17 @@ final class ForcedReleases {
         return new ForcedRelease(claim.name(), claim.session(), claim.number(), Operator.UNKNOWN);
     }
 
-    void put(Grant hold, Operator operator) {
-        operators.merge(key(hold), operator, (earlier, later) -> later.orReasonOf(earlier));
+    /**
+     * Records a forced release.
+     *
+     * @param isSooner whether it brings the end forward, so that its operator is the one to name
+     */
+    void put(Grant hold, Operator operator, boolean isSooner) {
+        operators.merge(
+                key(hold),
+                operator,
+                (earlier, later) ->
+                        isSooner ? later.orReasonOf(earlier) : earlier.orReasonOf(later));
     }
 
     /** Returns who is releasing the hold by force, or null. */

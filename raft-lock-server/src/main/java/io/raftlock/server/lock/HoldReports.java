@@ -143,9 +143,8 @@ public final class HoldReports {
      *     release
      */
     void recordForcedRelease(Grant hold, String reason, boolean isSooner) {
-        if (isSooner || forcedReleases.find(hold) == null) {
-            forcedReleases.put(hold, new Operator(operator == null ? "" : operator.name(), reason));
-        }
+        forcedReleases.put(
+                hold, new Operator(operator == null ? "" : operator.name(), reason), isSooner);
     }
 
     /** Reports the end of a hold. Must be called before the hold is removed from its session. */

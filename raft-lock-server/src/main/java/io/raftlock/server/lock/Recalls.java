@@ -151,9 +151,12 @@ final class Recalls {
                                     ? sessions.get(claim.session()).ttlMillis()
                                     : Math.max(1, force.graceMillis()));
             Recall oldRecall = recallOf(claim);
-            if (oldRecall == null
-                    || !oldRecall.isForced()
-                    || graceEndMillis < oldRecall.graceEndMillis()) {
+            boolean isSooner =
+                    oldRecall == null
+                            || !oldRecall.isForced()
+                            || graceEndMillis < oldRecall.graceEndMillis();
+            reports.recordForcedRelease(hold, force.reason(), isSooner);
+            if (isSooner) {
                 Recall recall =
                         new Recall(
                                 claim.number(),
@@ -162,7 +165,6 @@ final class Recalls {
                                 /* isEnforced= */ false,
                                 waitsForHolder,
                                 noticeIndex);
-                reports.recordForcedRelease(hold, force.reason(), /* isSooner= */ true);
                 force(hold, recall);
                 notices.add(new Notice.HoldRecalled(claim.session(), recall, force.reason()));
             }

@@ -133,11 +133,10 @@ final class SessionEndings {
                         position.index(), session.id(), PendingDeadlines.WHOLE_SESSION);
                 notices.add(new Notice.SessionEnding(session.id()));
             }
-            sessions.setEnding(
-                    session,
-                    graceMillis == Request.ForceRelease.UNTIL_HEARD
-                            ? ending
-                            : ending.endingBy(deadlineAfter(graceMillis), operator));
+            if (graceMillis != Request.ForceRelease.UNTIL_HEARD) {
+                ending = ending.endingBy(deadlineAfter(graceMillis), operator);
+            }
+            sessions.setEnding(session, ending.orReasonOf(operator));
         }
         sessionCommands.end(position, idle, EndReason.SESSION_CLOSED);
     }

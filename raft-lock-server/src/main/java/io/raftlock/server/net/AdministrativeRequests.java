@@ -40,7 +40,7 @@ final class AdministrativeRequests {
     private static final Response NO_GRACE_PERIODS =
             new Response.Refused(
                     ErrorCode.CHANGE_REFUSED,
-                    "before log format 10, this can only take effect at once: pass --grace 0s (graceMillis over HTTP), or finish the upgrade first");
+                    "before log format 10, this can only take effect at once: pass --grace 0s (graceMillis over HTTP), or upgrade all nodes and run \"raft-lock finalize-upgrade\"");
 
     private final Administration administration;
     private final Permissions permissions;

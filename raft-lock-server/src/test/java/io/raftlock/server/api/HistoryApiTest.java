@@ -121,6 +121,21 @@ class HistoryApiTest {
 
         assertThat(erin.get("history", "name", "erin/b").text("/holds/0/outcome"))
                 .isEqualTo("forced");
+
+        erin.post("close-session", "session", session).ok();
+        for (int next = 3; next < 6; next++) {
+            erin.post(
+                            "cancel",
+                            "session",
+                            session,
+                            "name",
+                            "erin/b",
+                            "requestId",
+                            next,
+                            "acquireId",
+                            1)
+                    .refused(410, "SESSION_EXPIRED");
+        }
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -242,6 +243,18 @@ class SessionEndingsTest {
         assertThat(history)
                 .extracting(HoldRecord::forcedBy, HoldRecord::reason)
                 .containsExactly(tuple(named, "hung"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"session", "release"})
+    void repeatingACommandAddsAReasonThatWasMissing(String what) {
+        recordHistory();
+        operate("ops", "", what, UNTIL_HEARD);
+        operate("admin", "hung", what, UNTIL_HEARD);
+
+        expireHolder();
+
+        assertHistoryNamesTheOperator();
     }
 
     private void operate(String operator, String reason, String what, long graceMillis) {
